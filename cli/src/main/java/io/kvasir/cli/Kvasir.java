@@ -17,6 +17,7 @@ import io.kvasir.cli.local.LocalCommand;
 import io.kvasir.cli.server.ControlPlaneCommand;
 import io.kvasir.cli.server.NodeCommand;
 import io.kvasir.cli.server.RouterCommand;
+import io.kvasir.cli.setting.SettingCommand;
 import io.kvasir.cli.stream.StreamCommand;
 import io.kvasir.cli.table.IndexCommand;
 import io.kvasir.cli.table.TableCommand;
@@ -76,6 +77,7 @@ public final class Kvasir {
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("user", UserCommand.class);
+        COMMANDS.put("setting", SettingCommand.class);
         COMMANDS.put("context", ContextCommand.class);
         COMMANDS.put("certificates", CertificatesCommand.class);
         COMMANDS.put("cluster", ClusterCommand.class);

@@ -7,8 +7,11 @@ import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ChangeControlPlaneResponse;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.ConfigChange;
+import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.DescribeZonesRequest;
@@ -16,16 +19,21 @@ import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.FinalizeUpgradeRequest;
 import io.kvasir.proto.v1.FinalizeUpgradeResponse;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
+import io.kvasir.proto.v1.GetUsersRequest;
+import io.kvasir.proto.v1.GetUsersResponse;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ListHotKeysRequest;
 import io.kvasir.proto.v1.ListHotKeysResponse;
 import io.kvasir.proto.v1.ListOperationsRequest;
+import io.kvasir.proto.v1.ListSettingsRequest;
+import io.kvasir.proto.v1.ListSettingsResponse;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.MergePartitionsRequest;
 import io.kvasir.proto.v1.MovePartitionRequest;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.OperationResponse;
 import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.proto.v1.RaiseReplicationFactorRequest;
 import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
@@ -168,6 +176,31 @@ public final class ClusterAdmin {
                 calls.call(
                         MaintenanceGrpc.getRaiseReplicationFactorMethod(),
                         RaiseReplicationFactorRequest.newBuilder().setFactor(factor).build());
+    }
+
+    /// Returns the users and roles that the cluster holds, with placeholders for their secrets.
+    public GetUsersResponse users() {
+        return calls.call(
+                ConfigurationGrpc.getGetUsersMethod(), GetUsersRequest.getDefaultInstance());
+    }
+
+    /// Replaces the users and roles, and waits a few seconds for the servers to apply them.
+    ///
+    /// @throws ConditionFailedException if they have changed since [#users()] returned the version
+    public ConfigChange putUsers(PutUsersRequest request) {
+        return calls.call(ConfigurationGrpc.getPutUsersMethod(), request);
+    }
+
+    /// Lists the settings that the cluster can hold, and the servers' progress with them.
+    public ListSettingsResponse settings() {
+        return calls.call(
+                ConfigurationGrpc.getListSettingsMethod(),
+                ListSettingsRequest.getDefaultInstance());
+    }
+
+    /// Sets and resets shared settings, and waits a few seconds for the servers to apply them.
+    public ConfigChange changeSettings(ChangeSettingsRequest request) {
+        return calls.call(ConfigurationGrpc.getChangeSettingsMethod(), request);
     }
 
     /// Removes a stopped node that holds no replicas from the cluster.

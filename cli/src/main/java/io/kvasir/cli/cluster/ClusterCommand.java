@@ -34,7 +34,8 @@ import picocli.CommandLine.Mixin;
             DebugBundleCommand.class,
             LeaderZoneCommand.class,
             ReplicationFactorCommand.class,
-            RecoverClusterCommand.class
+            RecoverClusterCommand.class,
+            RestoreConfigCommand.class
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 public final class CanCommand implements Callable<Integer> {
     private static final String ROLE = "role/";
 
-    @Mixin private UsersFileOption file;
+    @Mixin private UsersOption source;
 
     @Parameters(
             index = "0",
@@ -93,7 +93,7 @@ public final class CanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Users users = file.read();
+        Users users = source.read();
         User user = caller(users);
         Optional<Policy> ofResource =
                 Optional.ofNullable(resourcePolicy)
@@ -133,7 +133,7 @@ public final class CanCommand implements Callable<Integer> {
         }
         return name.equals(Identity.ANONYMOUS)
                 ? users.anonymous()
-                : users.named(name).orElseThrow(() -> UsersFileOption.unknown(name));
+                : users.named(name).orElseThrow(() -> UsersOption.unknown(name));
     }
 
     private static Role role(Users users, String name) {

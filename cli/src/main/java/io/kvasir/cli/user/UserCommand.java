@@ -7,18 +7,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Role;
+import io.kvasir.access.user.AccessKey;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
+import io.kvasir.access.user.UsersDocument;
+import io.kvasir.access.user.UsersFile;
+import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
-import java.security.SecureRandom;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,14 +33,11 @@ import picocli.CommandLine.Parameters;
 /// The `user` command, which manages users, their access keys and their policies.
 @Command(
         name = "user",
-        description = "Manage a users file: add, update, rotate, remove, list, can.",
+        description = "Manage users: add, update, rotate, remove, list, can, import, export.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = CanCommand.class)
 public final class UserCommand {
-    private static final int ID_BYTES = 8;
-    private static final int SECRET_BYTES = 20;
-
     private final Screen screen;
 
     public UserCommand(Screen screen) {
@@ -49,26 +52,29 @@ public final class UserCommand {
             },
             mixinStandardHelpOptions = true)
     int add(
-            @Mixin UsersFileOption file,
+            @Mixin UsersOption source,
             @Mixin PermissionOptions permissions,
             @Parameters(paramLabel = "NAME") String name)
-            throws IOException {
+            throws Exception {
         ObjectNode user = JsonNodeFactory.instance.objectNode();
         if (!name.equals(Identity.ANONYMOUS)) {
-            user.putArray("keys").add(newKey());
+            user.putArray("keys").add(AccessKey.generate().toJson());
         }
         user.setAll(permissions.members(List.of()));
-        file.edit(users -> {
-            if (users.replace(name, user) != null) {
-                throw new InvalidArgumentException(
-                        "user '" + name + "' exists already; change it with `kvasir user update`");
-            }
-        });
-        user.path("keys").forEach(this::print);
+        Consumer<ObjectNode> add =
+                users -> {
+                    if (users.replace(name, user) != null) {
+                        throw new InvalidArgumentException(
+                                "user '"
+                                        + name
+                                        + "' exists already; change it with `kvasir user update`");
+                    }
+                };
+        Users result = printing(user.path("keys"), () -> source.edit(screen, add));
         if (!user.has("policies")) {
             screen.warn(name + " has no policy; attach one with `kvasir user update`");
         }
-        file.read().named(name).ifPresent(this::warnOfPolicies);
+        result.named(name).ifPresent(this::warnOfPolicies);
         return 0;
     }
 
@@ -77,7 +83,7 @@ public final class UserCommand {
             description = "Replace all policies or all tags of a user. Its keys stay valid.",
             mixinStandardHelpOptions = true)
     int update(
-            @Mixin UsersFileOption file,
+            @Mixin UsersOption source,
             @Mixin PermissionOptions permissions,
             @Parameters(paramLabel = "NAME") String name)
             throws IOException {
@@ -86,19 +92,24 @@ public final class UserCommand {
                     "nothing to change; pass --allow, --policy or --tag");
         }
         List<String> warnings = new ArrayList<>();
-        file.editUser(
-                name,
-                user -> {
-                    List<String> tables = Presets.tables(user.path("policies"));
-                    if (permissions.omitsTables() && tables.isEmpty()) {
-                        warnings.add(name + " now has access to all tables; limit it with --table");
-                    }
-                    ObjectNode members = permissions.members(tables);
-                    warnings.addAll(lostRestrictions(name, user, members));
-                    user.setAll(members);
-                });
+        Users result =
+                source.editUser(
+                        screen,
+                        name,
+                        user -> {
+                            warnings.clear();
+                            List<String> tables = Presets.tables(user.path("policies"));
+                            if (permissions.omitsTables() && tables.isEmpty()) {
+                                warnings.add(
+                                        name
+                                                + " now has access to all tables; limit it with --table");
+                            }
+                            ObjectNode members = permissions.members(tables);
+                            warnings.addAll(lostRestrictions(name, user, members));
+                            user.setAll(members);
+                        });
         warnings.forEach(screen::warn);
-        file.read().named(name).ifPresent(this::warnOfPolicies);
+        result.named(name).ifPresent(this::warnOfPolicies);
         return 0;
     }
 
@@ -144,12 +155,21 @@ public final class UserCommand {
             description = "Add a second access key and print it. Both are valid until --finish.",
             mixinStandardHelpOptions = true)
     int rotate(
-            @Mixin UsersFileOption file,
+            @Mixin UsersOption source,
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--finish", description = "Remove the older key.") boolean finishes)
-            throws IOException {
+            @Option(names = "--finish", description = "Remove the older key.") boolean finishes,
+            @Option(
+                            names = "--replace",
+                            description =
+                                    "Remove all other keys at once, such as lost or leaked ones.")
+                    boolean replaces)
+            throws Exception {
+        if (finishes && replaces) {
+            throw new InvalidArgumentException("pass either --finish or --replace");
+        }
         if (finishes) {
-            file.editUser(
+            source.editUser(
+                    screen,
                     name,
                     user -> {
                         if (!(user.get("keys") instanceof ArrayNode keys)
@@ -161,18 +181,18 @@ public final class UserCommand {
                     });
             return 0;
         }
-        JsonNode key = newKey();
-        file.editUser(
-                name,
+        JsonNode key = AccessKey.generate().toJson();
+        Consumer<ObjectNode> add =
                 user -> {
-                    List<JsonNode> keys = user.path("keys").valueStream().toList();
+                    List<JsonNode> keys =
+                            replaces ? List.of() : user.path("keys").valueStream().toList();
                     if (keys.size() >= Users.KEYS_MAX) {
                         throw new InvalidArgumentException(
                                 name + " has two keys already; remove the older with --finish");
                     }
                     user.putArray("keys").addAll(keys).add(key);
-                });
-        print(key);
+                };
+        var _ = printing(List.of(key), () -> source.editUser(screen, name, add));
         return 0;
     }
 
@@ -180,26 +200,86 @@ public final class UserCommand {
             name = "remove",
             description = "Remove a user and its access keys.",
             mixinStandardHelpOptions = true)
-    int remove(@Mixin UsersFileOption file, @Parameters(paramLabel = "NAME") String name)
+    int remove(@Mixin UsersOption source, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
-        file.edit(users -> {
-            if (users.remove(name) == null) {
-                throw UsersFileOption.unknown(name);
-            }
-        });
+        source.edit(
+                screen,
+                users -> {
+                    if (users.remove(name) == null) {
+                        throw UsersOption.unknown(name);
+                    }
+                });
+        return 0;
+    }
+
+    @Command(
+            name = "import",
+            description =
+                    "Add the users, roles and issuers of a users file to the cluster, with their keys.",
+            mixinStandardHelpOptions = true)
+    int importFile(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "FILE") Path file,
+            @Option(
+                            names = "--replace",
+                            description = "Also remove everything that the file lacks.")
+                    boolean replaces) {
+        var _ = new UsersFileEditor(file).read();
+        ObjectNode added = UsersDocument.parse(UsersFile.read(file));
+        Users result =
+                UsersOption.editCluster(
+                        screen,
+                        connection,
+                        replaces,
+                        root -> {
+                            List<String> shared =
+                                    UsersDocument.addAll(replaces ? root.removeAll() : root, added);
+                            if (!shared.isEmpty()) {
+                                throw new InvalidArgumentException(
+                                        "the cluster already has "
+                                                + String.join(", ", shared)
+                                                + "; remove that from the file, or replace all users and roles with --replace");
+                            }
+                        });
+        result.all().forEach(this::warnOfPolicies);
+        result.roles()
+                .all()
+                .forEach(role ->
+                        warnOfPolicies("role " + role.name(), role.policies(), role.subjectKeys()));
+        screen.out()
+                .printf(
+                        "the cluster holds %d users and %d roles%n",
+                        result.all().size(), result.roles().all().size());
+        return 0;
+    }
+
+    @Command(
+            name = "export",
+            description = {
+                "Print the cluster's users and roles, with placeholders for their secrets.",
+                "Edit the output, and apply it with `kvasir user import --replace`."
+            },
+            mixinStandardHelpOptions = true)
+    int export(@Mixin Connection connection) {
+        try (KvasirClient client = connection.open()) {
+            screen.out()
+                    .println(
+                            UsersDocument.parse(client.admin().users().getDocument())
+                                    .toPrettyString());
+        }
         return 0;
     }
 
     @Command(
             name = "list",
-            description = "Validate the file and list its users, without their secrets.",
+            description = "List the users, without their secrets. Validates a file.",
             mixinStandardHelpOptions = true)
     int list(
-            @Mixin UsersFileOption file,
+            @Mixin UsersOption source,
             @Option(names = "--json", description = "Print JSON, one user per line.")
                     boolean isJson) {
         TextTable table = new TextTable(List.of("user", "access keys", "policies"));
-        Users users = file.read();
+        Users users = source.read();
         for (Role role : users.roles().all()) {
             warnOfPolicies("role " + role.name(), role.policies(), role.subjectKeys());
         }
@@ -228,17 +308,18 @@ public final class UserCommand {
         return 0;
     }
 
-    private static JsonNode newKey() {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("id", "KVAK" + randomHex(ID_BYTES).toUpperCase(Locale.ROOT))
-                .put("secret", randomHex(SECRET_BYTES));
-    }
-
-    private static String randomHex(int length) {
-        byte[] bytes = new byte[length];
-        new SecureRandom().nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
+    /// Prints new keys also if the outcome is unknown, because they cannot be read later.
+    private Users printing(Iterable<JsonNode> keys, Callable<Users> edit) throws Exception {
+        try {
+            Users result = edit.call();
+            keys.forEach(this::print);
+            return result;
+        } catch (KvasirException e) {
+            if (e.isOutcomeUnknown()) {
+                keys.forEach(this::print);
+            }
+            throw e;
+        }
     }
 
     private void print(JsonNode key) {

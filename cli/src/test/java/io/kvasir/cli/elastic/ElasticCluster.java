@@ -147,7 +147,8 @@ final class ElasticCluster implements AutoCloseable {
                             Optional.empty(),
                             ZonePolicy.NONE,
                             false,
-                            false));
+                            false,
+                            Optional.empty()));
         }
         for (String name : NODES) {
             nodeConfigs.put(
@@ -174,7 +175,8 @@ final class ElasticCluster implements AutoCloseable {
                             64 << 20,
                             0,
                             TlsConfig.OFF,
-                            TracingConfig.OFF));
+                            TracingConfig.OFF,
+                            Optional.empty()));
         }
     }
 

@@ -55,7 +55,10 @@ public final class ControlCore {
 
     /// Starts the loops. Call this before opening the log.
     public ControlCore(
-            Server server, PlacementLimits limits, Timers timers, RandomGenerator random) {
+            Server server,
+            Supplier<PlacementLimits> limits,
+            Timers timers,
+            RandomGenerator random) {
         this.server = server;
         baselines = new HeartbeatBaselines(random);
         commands = new CommandLog(server.log, server.stateMachine::state, timers, server.meters);
@@ -79,7 +82,7 @@ public final class ControlCore {
     ///
     /// @param outdatedRouters lists the attached routers that predate vector indexes
     public List<BindableService> services(
-            Enforcement enforcement,
+            Supplier<Enforcement> enforcement,
             TlsReports tls,
             LastHeartbeats heartbeats,
             Supplier<List<String>> outdatedRouters) {

@@ -1,6 +1,10 @@
 package io.kvasir.control.app;
 
 import io.grpc.BindableService;
+import io.kvasir.access.audit.AuditLevel;
+import io.kvasir.access.audit.AuditLog;
+import io.kvasir.access.user.Users;
+import io.kvasir.access.user.UsersFile;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.console.Console;
 import io.kvasir.control.console.ConsoleLogin;
@@ -11,6 +15,7 @@ import io.kvasir.control.console.RouterLinks;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
+import io.kvasir.control.service.ConfigService;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.service.MaintenanceService;
 import io.kvasir.control.service.MemberAddresses;
@@ -43,6 +48,7 @@ import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.time.Timers;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,6 +63,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +96,14 @@ public final class ControlPlane implements AutoCloseable {
             RatisReplicationServer replication,
             LiveCluster cluster,
             MemberAddresses addresses,
-            LeaderGate gate) {}
+            LeaderGate gate,
+            Optional<AuditLog> audit,
+            Optional<HeldByCluster> held) {
+        /// The configuration with the cluster's current settings.
+        ControlPlaneConfig live() {
+            return held.map(HeldByCluster::config).orElse(config);
+        }
+    }
 
     private ControlPlane(Parts parts, Closing closing, RpcServer rpc, AdminServer admin) {
         this.parts = parts;
@@ -146,6 +160,7 @@ public final class ControlPlane implements AutoCloseable {
                         InstantSource.system(),
                         config.zones());
         InspectionService own = new InspectionService("control-plane", config.id(), meters);
+        Optional<AuditLog> audit = audit(config, meters).map(closing::add);
         return new Parts(
                 config,
                 self,
@@ -161,7 +176,19 @@ public final class ControlPlane implements AutoCloseable {
                 replication,
                 cluster,
                 addresses,
-                new LeaderGate(log, addresses, Timers.SYSTEM));
+                new LeaderGate(log, addresses, Timers.SYSTEM),
+                audit,
+                config.overridable()
+                        .map(it ->
+                                new HeldByCluster(it, stateMachine::state, audit.orElseThrow())));
+    }
+
+    private static Optional<AuditLog> audit(ControlPlaneConfig config, MeterRegistry meters) {
+        return config.hasUsers()
+                ? Optional.of(
+                        AuditLog.open(
+                                AuditLevel.OFF, config.auditFile(), Clock.systemUTC(), meters))
+                : Optional.empty();
     }
 
     private static void requireOwnData(ControlPlaneConfig config, ReplicaId self) {
@@ -224,7 +251,7 @@ public final class ControlPlane implements AutoCloseable {
                                 parts.gate(),
                                 InstantSource.system(),
                                 parts.meters()),
-                        config.limits(),
+                        () -> parts.live().limits(),
                         Timers.SYSTEM,
                         new SecureRandom());
         closing.add(core.commands);
@@ -266,6 +293,7 @@ public final class ControlPlane implements AutoCloseable {
         own.addCheck(parts.tls()::check);
         own.addCheck(parts.routers()::check);
         SharedSettings.report(own, parts.config());
+        parts.held().ifPresent(held -> own.addCheck(held::check));
         if (!parts.config().peers().isEmpty()) {
             Peer self = parts.peers().self();
             parts.tls().keepNames(List.of(host(self.grpcAddress()), host(self.raftAddress())));
@@ -312,19 +340,14 @@ public final class ControlPlane implements AutoCloseable {
 
     private static AdminServer admin(Parts parts, Console console, Closing closing) {
         ControlPlaneConfig config = parts.config();
-        Page.Source pages = console;
-        if (config.users().isPresent()) {
-            ConsoleLogin login =
-                    closing.add(
-                            ConsoleLogin.open(
-                                    console,
-                                    config.users().get(),
-                                    config.auditFile(),
-                                    Clock.systemUTC(),
-                                    parts.meters()));
-            parts.servers().own().addCheck(login.users()::check);
-            pages = login;
-        }
+        Page.Source pages =
+                config.hasUsers()
+                        ? new ConsoleLogin(
+                                console,
+                                users(parts, closing),
+                                parts.audit().orElseThrow(),
+                                Clock.systemUTC())
+                        : console;
         return closing.add(
                 AdminServer.start(
                         config.host(),
@@ -333,6 +356,15 @@ public final class ControlPlane implements AutoCloseable {
                         () -> notReady(parts),
                         pages,
                         parts.tls().http()));
+    }
+
+    private static Supplier<Users> users(Parts parts, Closing closing) {
+        if (parts.config().users().isEmpty()) {
+            return parts.held().orElseThrow()::users;
+        }
+        UsersFile file = closing.add(UsersFile.watch(parts.config().users().get(), parts.meters()));
+        parts.servers().own().addCheck(file::check);
+        return file::current;
     }
 
     private static Console console(Parts parts, Reconciler reconciler, Closing closing) {
@@ -353,7 +385,7 @@ public final class ControlPlane implements AutoCloseable {
                 documents,
                 parts.client()::showConsole,
                 parts.routers(),
-                DataAccess.of(parts.config().users().isPresent(), parts.config().consoleData()));
+                DataAccess.of(parts.config().hasUsers(), parts.config().consoleData()));
     }
 
     private static List<BindableService> services(
@@ -361,7 +393,7 @@ public final class ControlPlane implements AutoCloseable {
         List<BindableService> services =
                 new ArrayList<>(
                         core.services(
-                                parts.config().enforceCapacity(),
+                                () -> parts.live().enforceCapacity(),
                                 parts.tlsReports(),
                                 parts.servers().heartbeats(),
                                 () -> parts.routers().below(Level.VECTOR_INDEXES)));
@@ -373,7 +405,14 @@ public final class ControlPlane implements AutoCloseable {
                         parts.servers(),
                         () -> parts.routers().below(Level.OF_BUILD),
                         membership,
-                        core.reconciler.limits()));
+                        core.reconciler::limits));
+        services.add(
+                new ConfigService(
+                        parts.stateMachine()::state,
+                        parts.gate(),
+                        core.commands,
+                        parts.servers(),
+                        parts.held()));
         services.addAll(List.of(parts.servers().own(), parts.routers(), peersService));
         return services;
     }

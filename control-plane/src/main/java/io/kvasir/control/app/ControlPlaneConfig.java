@@ -7,6 +7,7 @@ import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.tls.TlsConfig;
@@ -33,6 +34,7 @@ import java.util.Optional;
 /// @param auditFile receives the console's denials; empty for standard error
 /// @param consoleData whether the console may access items although there are no users
 /// @param holdLevel whether the cluster level rises only on an operator's command
+/// @param overridable the source of these settings, if `cluster-config` is on
 public record ControlPlaneConfig(
         String id,
         String host,
@@ -54,7 +56,8 @@ public record ControlPlaneConfig(
         Optional<Path> auditFile,
         ZonePolicy zones,
         boolean consoleData,
-        boolean holdLevel) {
+        boolean holdLevel,
+        Optional<Settings> overridable) {
     static final int MEMBERS_MAX = 7;
     private static final int ACTIONS_PER_ROUND_MAX = 64;
     private static final int UNITS_MAX = 1_000_000_000;
@@ -140,7 +143,8 @@ public record ControlPlaneConfig(
                 new ZonePolicy(
                         settings.list("regions", List.of()), settings.text("leader-zone", "")),
                 settings.flag("console-data", false),
-                settings.flag("hold-level", false));
+                settings.flag("hold-level", false),
+                ClusterSetting.overridable(settings));
     }
 
     private static ElasticLimits elastic(Settings settings) {
@@ -159,6 +163,11 @@ public record ControlPlaneConfig(
                         settings.flag("automatic-merge", defaults.merge().automatic()),
                         settings.bytes("merge-size", defaults.merge().bytesMax()),
                         settings.duration("merge-after", defaults.merge().after())));
+    }
+
+    /// Whether the console requires a login.
+    boolean hasUsers() {
+        return users.isPresent() || overridable.isPresent();
     }
 
     PlacementLimits limits() {

@@ -28,6 +28,6 @@ final class SharedSettings {
                 .share("split-settle", elastic.splitSettle())
                 .share("split-size", elastic.splitBytes())
                 .share("split-write-units", elastic.splitWriteUnits())
-                .share("users", config.users().isPresent());
+                .share("users", config.hasUsers());
     }
 }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 
 /// The allocator of throughput limits. It turns the use that a node reports into that node's shares
 /// of the limits of tables and global indexes.
@@ -34,7 +35,8 @@ public final class CapacityShares {
 
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
-    private final Enforcement enforcement;
+    private final Supplier<Enforcement> setting;
+    private Enforcement enforcement = Enforcement.OFF;
     private final Map<Integer, Claims> claims = new HashMap<>();
 
     /// The names and limits of all keyspaces as of `loaded`, without rates.
@@ -51,7 +53,11 @@ public final class CapacityShares {
 
     /// @param enforcement the default for tables without a tag
     public CapacityShares(Enforcement enforcement) {
-        this.enforcement = enforcement;
+        this(() -> enforcement);
+    }
+
+    public CapacityShares(Supplier<Enforcement> setting) {
+        this.setting = setting;
     }
 
     /// Records a heartbeat's use, and returns the shares for its response.
@@ -157,6 +163,12 @@ public final class CapacityShares {
     }
 
     private void load(ClusterState state) {
+        Enforcement wanted = setting.get();
+        if (wanted != enforcement) {
+            enforcement = wanted;
+            loaded = ClusterState.EMPTY;
+            limits.clear();
+        }
         if (state.version() <= loaded.version()) {
             return;
         }

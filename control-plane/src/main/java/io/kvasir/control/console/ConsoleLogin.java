@@ -3,7 +3,6 @@ package io.kvasir.control.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvasir.access.audit.AuditEvent;
-import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.oidc.CodeFlow;
 import io.kvasir.access.oidc.IdentityTokens;
@@ -17,24 +16,21 @@ import io.kvasir.access.role.Session;
 import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
-import io.kvasir.access.user.UsersFile;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.http.Page;
-import io.kvasir.runtime.settings.SettingsException;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Authentication and authorization in front of the console: HTTP Basic with an access key id and
-/// its secret, or [SingleSignOn]. Each request is checked against the current users file, so a
-/// removed key or role stops working at once.
-public final class ConsoleLogin implements Page.Source, AutoCloseable {
+/// its secret, or [SingleSignOn]. Each request is checked against the current users, so a removed
+/// key or role stops working at once.
+public final class ConsoleLogin implements Page.Source {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int UNAVAILABLE = 503;
@@ -42,42 +38,17 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
             List.of(Console.LOGIN, SingleSignOn.START, CodeFlow.CALLBACK, SingleSignOn.LOGOUT);
 
     private final Page.Source console;
-    private final UsersFile users;
+    private final Supplier<Users> users;
     private final AuditLog audit;
     private final Clock clock;
     private final IdentityTokens tokens = new IdentityTokens();
     private final SecureRandom random = new SecureRandom();
 
-    private ConsoleLogin(Page.Source console, UsersFile users, AuditLog audit, Clock clock) {
+    public ConsoleLogin(Page.Source console, Supplier<Users> users, AuditLog audit, Clock clock) {
         this.console = console;
         this.users = users;
         this.audit = audit;
         this.clock = clock;
-    }
-
-    /// @param auditFile receives denials; empty for standard error
-    /// @throws SettingsException if either file is unusable
-    public static ConsoleLogin open(
-            Page.Source console,
-            Path usersFile,
-            Optional<Path> auditFile,
-            Clock clock,
-            MeterRegistry metrics) {
-        UsersFile users = UsersFile.watch(usersFile, metrics);
-        try {
-            return new ConsoleLogin(
-                    console,
-                    users,
-                    AuditLog.open(AuditLevel.OFF, auditFile, clock, metrics),
-                    clock);
-        } catch (SettingsException e) {
-            users.close();
-            throw e;
-        }
-    }
-
-    public UsersFile users() {
-        return users;
     }
 
     /// Serves nothing, because the caller is unknown.
@@ -88,7 +59,7 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
 
     @Override
     public Optional<Page> get(Page.Request request) {
-        Users current = users.current();
+        Users current = users.get();
         Optional<SingleSignOn> signOn = signOn(current);
         String path = request.path();
         boolean hasSession = signOn.isPresent() && signOn.get().hasSession(request);
@@ -230,7 +201,7 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
 
     /// @param user empty if the caller is not authenticated
     private Optional<Page> reject(Page.Request request, String user, LoginPage page) {
-        Users current = users.current();
+        Users current = users.get();
         Optional<SingleSignOn> signOn = signOn(current);
         Users.Claim claim =
                 signOn.filter(_ -> !request.path().equals(Console.LOGIN))
@@ -249,11 +220,5 @@ public final class ConsoleLogin implements Page.Source, AutoCloseable {
                         page.code().name(),
                         List.of()));
         return Optional.of(page.render(request, signOn));
-    }
-
-    @Override
-    public void close() {
-        users.close();
-        audit.close();
     }
 }

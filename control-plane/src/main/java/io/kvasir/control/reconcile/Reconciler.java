@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ public final class Reconciler implements AutoCloseable {
     private static final Duration JUDGE_PERIOD = Duration.ofMillis(900);
 
     private final LiveCluster cluster;
-    private final PlacementLimits limits;
+    private final Supplier<PlacementLimits> limits;
     private final RandomGenerator random;
     private final CommandLog commands;
     private final InstantSource clock;
@@ -55,7 +56,7 @@ public final class Reconciler implements AutoCloseable {
     /// Starts the loop.
     public Reconciler(
             LiveCluster cluster,
-            PlacementLimits limits,
+            Supplier<PlacementLimits> limits,
             RandomGenerator random,
             CommandLog commands,
             InstantSource clock,
@@ -71,7 +72,7 @@ public final class Reconciler implements AutoCloseable {
     }
 
     public PlacementLimits limits() {
-        return limits;
+        return limits.get();
     }
 
     /// The last round's actions and rejections.
@@ -127,7 +128,7 @@ public final class Reconciler implements AutoCloseable {
 
     private OperationHistory operationsIn(ClusterSnapshot snapshot) {
         return operations.observed(
-                snapshot, limits.replicationFactor(snapshot.state()), clock.instant());
+                snapshot, limits().replicationFactor(snapshot.state()), clock.instant());
     }
 
     private void judgeNodes() {
@@ -136,7 +137,7 @@ public final class Reconciler implements AutoCloseable {
         }
         judgedNanos = cluster.nowNanos();
         Map<NodeId, Outlier> before = cluster.snapshot().observed().slowNodes().slow();
-        cluster.judgeNodes(limits.elastic().automaticBalance());
+        cluster.judgeNodes(limits().elastic().automaticBalance());
         Map<NodeId, Outlier> after = cluster.snapshot().observed().slowNodes().slow();
         after.forEach((node, outlier) -> {
             if (!before.containsKey(node)) {
@@ -174,7 +175,7 @@ public final class Reconciler implements AutoCloseable {
             results.add(
                     commands.submit(new Command.RaiseLevel(level.to(), ClusterId.draw(random))));
         }
-        Plan plan = Planner.plan(snapshot, limits, random);
+        Plan plan = Planner.plan(snapshot, limits(), random);
         planning = Duration.ofNanos(cluster.nowNanos() - begun);
         for (PlannedCommand action : plan.actions()) {
             LOG.info("{}: {}", action.command().getClass().getSimpleName(), action.reason());

@@ -49,7 +49,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final Servers servers;
     private final Supplier<List<String>> olderRouters;
     private final Voters voters;
-    private final PlacementLimits limits;
+    private final Supplier<PlacementLimits> limits;
 
     /// The membership of the control planes' Raft group.
     public interface Voters {
@@ -64,7 +64,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             Servers servers,
             Supplier<List<String>> olderRouters,
             Voters voters,
-            PlacementLimits limits) {
+            Supplier<PlacementLimits> limits) {
         this.olderRouters = olderRouters;
         this.voters = voters;
         this.servers = servers;
@@ -77,7 +77,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void checkHealth(CheckHealthRequest request, StreamObserver<HealthReport> reply) {
-        asLeader(reply, () -> servers.health(limits));
+        asLeader(reply, () -> servers.health(limits.get()));
     }
 
     /// Needs no leader, because an outage is when diagnostics are wanted.
@@ -170,7 +170,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private synchronized RaiseReplicationFactorResponse raiseFactor(int factor)
             throws InterruptedException {
         ClusterSnapshot snapshot = cluster.snapshot();
-        int now = limits.replicationFactor(snapshot.state());
+        int now = limits.get().replicationFactor(snapshot.state());
         int max = snapshot.zones().isStretched() ? now : Limits.REPLICAS_MAX;
         if (factor < now || factor > max) {
             throw new InvalidArgumentException(

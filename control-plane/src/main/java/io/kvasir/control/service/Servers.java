@@ -97,7 +97,7 @@ public final class Servers {
                 cluster.snapshot(), all().filter(each -> each.server().getAlive()).toList());
     }
 
-    private Stream<CheckedServer> all() {
+    Stream<CheckedServer> all() {
         return Stream.concat(members().stream(), routers.get().stream());
     }
 

@@ -219,7 +219,11 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     Table run(Command command) throws InterruptedException {
         return switch (Calls.run(commands, gate, command)) {
             case Reply.OfTable(Table table) -> table;
-            case Reply.Done _, Reply.OfSplit _, Reply.OfMerge _, Reply.Refused _ ->
+            case Reply.Done _,
+                    Reply.OfSplit _,
+                    Reply.OfMerge _,
+                    Reply.OfConfig _,
+                    Reply.Refused _ ->
                     throw new IllegalStateException(command + " returned no table");
         };
     }

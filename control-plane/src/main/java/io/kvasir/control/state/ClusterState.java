@@ -44,6 +44,7 @@ public final class ClusterState {
     private @Nullable String leaderZone;
     private TreePMap<NodeId, Instant> maintenance = TreePMap.empty();
     private int replicationFactor;
+    private HeldConfig config = HeldConfig.NONE;
     // Lookup indexes derived from the fields above.
     private TreePMap<Bytes, PartitionId> byStart = TreePMap.empty();
     private TreePMap<NodeId, TreePSet<PartitionId>> byNode = TreePMap.empty();
@@ -64,6 +65,7 @@ public final class ClusterState {
         leaderZone = from.leaderZone;
         maintenance = from.maintenance;
         replicationFactor = from.replicationFactor;
+        config = from.config;
         nodes = from.nodes;
         catalog = from.catalog;
         partitions = from.partitions;
@@ -224,6 +226,10 @@ public final class ClusterState {
         return replicationFactor;
     }
 
+    public HeldConfig config() {
+        return config;
+    }
+
     /// The nodes being drained.
     public NavigableSet<NodeId> draining() {
         return draining;
@@ -350,9 +356,11 @@ public final class ClusterState {
             }
             case StateRecord.RecoveryFinished finished -> {
                 version = Math.max(version, finished.versionMin());
+                config = config.recoveredAt(version);
                 recovering = false;
             }
             case StateRecord.PartitionRetired gone -> retired = retired.plus(gone.id());
+            case StateRecord.ConfigPut put -> config = config.merged(put.config());
             case StateRecord.LeaderZonePut put -> leaderZone = put.zone();
             case StateRecord.MaintenancePut(NodeId node, Instant until) ->
                     maintenance =
@@ -413,6 +421,7 @@ public final class ClusterState {
                 && Objects.equals(leaderZone, that.leaderZone)
                 && maintenance.equals(that.maintenance)
                 && replicationFactor == that.replicationFactor
+                && config.equals(that.config)
                 && draining.equals(that.draining);
     }
 

@@ -18,6 +18,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.managed.ManagedState;
+import io.kvasir.proto.internal.v1.ChangeConfigRequest;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import java.time.Instant;
 import java.util.List;
@@ -232,4 +233,16 @@ public sealed interface Command {
     record SetMaintenance(NodeId node, Instant until) implements Command {}
 
     record RaiseReplicationFactor(int factor) implements Command {}
+
+    /// Replaces the users or the shared settings.
+    record ChangeConfig(ChangeConfigRequest request, Instant now) implements Command {
+        /// Omits the secrets.
+        @Override
+        public String toString() {
+            return "ChangeConfig[" + request.getDocumentCase() + "]";
+        }
+    }
+
+    /// Takes what a recovery has lost from a server's copy.
+    record RestoreConfig(ClusterId cluster, HeldConfig copy) implements Command {}
 }

@@ -70,6 +70,8 @@ public final class Evaluator {
             case Command.ReplacePartition replace -> RecoveryChanges.replace(state, replace);
             case Command.SetLeaderZone set ->
                     Evaluation.done(new StateRecord.LeaderZonePut(set.zone()));
+            case Command.ChangeConfig change -> ConfigChanges.change(state, change);
+            case Command.RestoreConfig restore -> ConfigChanges.restore(state, restore);
             case Command.SetMaintenance set -> NodeChanges.maintain(state, set);
             case Command.RaiseReplicationFactor(int factor) ->
                     Evaluation.done(

@@ -14,6 +14,9 @@ public sealed interface Reply {
 
     record OfMerge(MergeEntry merge) implements Reply {}
 
+    /// The documents that were written.
+    record OfConfig(HeldConfig written) implements Reply {}
+
     /// A rejection: the command had no effect.
     record Refused(RequestFailure failure) implements Reply {
         static Refused because(ErrorCode code, String message) {

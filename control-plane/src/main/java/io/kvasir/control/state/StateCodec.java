@@ -71,6 +71,10 @@ public final class StateCodec {
         state.leaderZone().ifPresent(wire::setLeaderZone);
         state.maintenance().forEach((node, until) -> wire.addMaintenances(toWire(node, until)));
         wire.setReplicationFactor(state.replicationFactor());
+        if (!state.config().equals(HeldConfig.NONE)) {
+            wire.setConfig(state.config().toWire())
+                    .setRecoveredVersion(state.config().recoveredVersion());
+        }
         state.mark().ifPresent(mark -> wire.setCluster(toWire(mark)));
         return wire.build().toByteArray();
     }
@@ -98,6 +102,10 @@ public final class StateCodec {
                     .forEach(entry -> records.add(new StateRecord.PartitionPut(fromWire(entry))));
             wire.getMaintenancesList().forEach(each -> records.add(fromWire(each)));
             records.add(new StateRecord.ReplicationFactorPut(wire.getReplicationFactor()));
+            records.add(
+                    new StateRecord.ConfigPut(
+                            HeldConfig.of(wire.getConfig())
+                                    .recoveredAt(wire.getRecoveredVersion())));
             wire.getNodeMarksList().forEach(mark -> records.add(fromWire(mark)));
             wire.getSplitsList()
                     .forEach(entry -> records.add(new StateRecord.SplitPut(fromWire(entry))));
@@ -138,6 +146,7 @@ public final class StateCodec {
             case StateRecord.RecoveryFinished finished ->
                     wire.setRecoveryFinished(finished.versionMin());
             case StateRecord.PartitionRetired gone -> wire.setPartitionRetired(gone.id().value());
+            case StateRecord.ConfigPut put -> wire.setConfig(put.config().toWire());
             case StateRecord.LeaderZonePut put -> wire.setLeaderZone(put.zone());
             case StateRecord.MaintenancePut put ->
                     wire.setMaintenance(toWire(put.node(), put.until()));
@@ -172,6 +181,7 @@ public final class StateCodec {
             case MAINTENANCE -> fromWire(wire.getMaintenance());
             case REPLICATION_FACTOR ->
                     new StateRecord.ReplicationFactorPut(wire.getReplicationFactor());
+            case CONFIG -> new StateRecord.ConfigPut(HeldConfig.of(wire.getConfig()));
             case LEADER_ZONE -> new StateRecord.LeaderZonePut(wire.getLeaderZone());
             case RECORD_NOT_SET ->
                     throw new IllegalStateException(

@@ -47,4 +47,6 @@ public sealed interface StateRecord {
     record MaintenancePut(NodeId node, Instant until) implements StateRecord {}
 
     record ReplicationFactorPut(int factor) implements StateRecord {}
+
+    record ConfigPut(HeldConfig config) implements StateRecord {}
 }

@@ -73,8 +73,10 @@ public final class RouterSightings {
                 .toList();
     }
 
+    /// The routers that have not stopped cleanly, by name.
+    ///
     /// @param sightings those of all control planes
-    static Optional<HealthProblem> problem(Stream<RouterSighting> sightings) {
+    static Map<String, RouterSighting> expected(Stream<RouterSighting> sightings) {
         Map<String, RouterSighting> latest =
                 sightings.collect(
                         Collectors.toMap(
@@ -82,8 +84,13 @@ public final class RouterSightings {
                                 each -> each,
                                 (one, other) -> rank(one) <= rank(other) ? one : other,
                                 TreeMap::new));
-        latest.values()
-                .removeIf(each -> !each.getExpected() || each.getAgeMs() < SILENCE_MAX.toMillis());
+        latest.values().removeIf(each -> !each.getExpected());
+        return latest;
+    }
+
+    static Optional<HealthProblem> problem(Stream<RouterSighting> sightings) {
+        Map<String, RouterSighting> latest = expected(sightings);
+        latest.values().removeIf(each -> each.getAgeMs() < SILENCE_MAX.toMillis());
         return latest.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

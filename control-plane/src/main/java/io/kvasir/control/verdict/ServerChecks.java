@@ -46,6 +46,9 @@ public final class ServerChecks {
                 servers.stream().filter(each -> !each.check().getUsers().isEmpty()).toList(),
                 SelfCheck::getUsers);
         checks.compareSettings(snapshot.zones().isStretched());
+        new ConfigRollout(servers)
+                .problem(snapshot.state().config())
+                .ifPresent(checks.problems::add);
         return checks.problems;
     }
 

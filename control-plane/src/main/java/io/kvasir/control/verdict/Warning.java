@@ -12,6 +12,8 @@ public enum Warning {
     USERS_DIFFER(
             "give every router and control plane the same users file; until then, a removed key may still work"),
     SETTINGS_DIFFER("give them the same value, and restart them one at a time"),
+    CONFIG_PENDING(
+            "if this lasts, see the server's log; until then, a removed key may still work there"),
     CERTIFICATE_EXPIRING(
             "replace the file with a renewed one; servers reload it without a restart"),
     FILE_REJECTED("correct the file that the server's log names, before the server restarts");

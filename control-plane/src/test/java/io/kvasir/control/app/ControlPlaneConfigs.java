@@ -44,7 +44,8 @@ final class ControlPlaneConfigs {
                 Optional.empty(),
                 ZonePolicy.NONE,
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 
     static List<ControlPlaneConfig> three(Path directory) {
@@ -106,6 +107,7 @@ final class ControlPlaneConfigs {
                 Optional.empty(),
                 ZonePolicy.NONE,
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 }

@@ -2,7 +2,10 @@ package io.kvasir.control.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.access.audit.AuditLevel;
+import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.user.User;
+import io.kvasir.access.user.UsersFile;
 import io.kvasir.runtime.http.Page;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -62,13 +65,17 @@ class ConsoleLoginTest {
                         InetAddress.ofLiteral(peer),
                         isSecure,
                         Optional.empty());
-        try (var login =
-                ConsoleLogin.open(
-                        (_, _) -> Optional.of(Page.text(200, "tables")),
-                        users,
-                        Optional.of(audit),
-                        Clock.systemUTC(),
-                        new SimpleMeterRegistry())) {
+        var meters = new SimpleMeterRegistry();
+        try (var file = UsersFile.watch(users, meters);
+                var log =
+                        AuditLog.open(
+                                AuditLevel.OFF, Optional.of(audit), Clock.systemUTC(), meters)) {
+            var login =
+                    new ConsoleLogin(
+                            (_, _) -> Optional.of(Page.text(200, "tables")),
+                            file::current,
+                            log,
+                            Clock.systemUTC());
             Page page = login.get(request).orElseThrow();
             assertThat(page.status()).isEqualTo(status);
             assertThat(page.headers().containsKey("WWW-Authenticate")).isEqualTo(status == 401);

@@ -3,7 +3,10 @@ package io.kvasir.control.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.access.audit.AuditLevel;
+import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.user.User;
+import io.kvasir.access.user.Users;
 import io.kvasir.runtime.http.Page;
 import io.kvasir.testkit.TestIssuer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -83,13 +86,15 @@ class SingleSignOnTest {
                         InetAddress.ofLiteral("192.0.2.1"),
                         true,
                         Optional.empty());
-        try (var login =
-                ConsoleLogin.open(
-                        console,
-                        Files.writeString(directory.resolve("users"), users),
+        Clock clock = Clock.fixed(now, ZoneOffset.UTC);
+        Users parsed = Users.parse(users);
+        try (var audit =
+                AuditLog.open(
+                        AuditLevel.OFF,
                         Optional.of(directory.resolve("audit")),
-                        Clock.fixed(now, ZoneOffset.UTC),
+                        clock,
                         new SimpleMeterRegistry())) {
+            var login = new ConsoleLogin(console, () -> parsed, audit, clock);
             Page page = login.get(request).orElse(Page.text(404, ""));
             String cookie = page.headers().get("Set-Cookie");
             if (cookie != null) {

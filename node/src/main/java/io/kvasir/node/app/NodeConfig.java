@@ -3,6 +3,7 @@ package io.kvasir.node.app;
 import com.sun.management.OperatingSystemMXBean;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
@@ -12,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The configuration of a storage node.
 ///
@@ -28,6 +30,7 @@ import java.util.List;
 /// @param timing heartbeat, read and election timing
 /// @param copyBytesPerSecond the bandwidth limit for outgoing snapshots
 /// @param changeLogBytesMax the disk space for retained changes; 0 derives it from the free space
+/// @param overridable the source of these settings, if `cluster-config` is on
 public record NodeConfig(
         NodeId id,
         String host,
@@ -43,7 +46,8 @@ public record NodeConfig(
         long copyBytesPerSecond,
         long changeLogBytesMax,
         TlsConfig tls,
-        TracingConfig tracing) {
+        TracingConfig tracing,
+        Optional<Settings> overridable) {
     private static final int CONTROL_PLANES_MAX = 16;
     private static final int STORAGE_PORT_DEFAULT = 7600;
     private static final int RAFT_PORT_DEFAULT = 7601;
@@ -171,6 +175,7 @@ public record NodeConfig(
                 settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
                 settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),
-                TracingConfig.forNode(settings));
+                TracingConfig.forNode(settings),
+                ClusterSetting.overridable(settings));
     }
 }

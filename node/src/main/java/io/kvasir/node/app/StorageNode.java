@@ -115,6 +115,7 @@ public final class StorageNode implements AutoCloseable {
     private final PrometheusMeterRegistry registry;
     private final ServerTls tls;
     private final InspectionService inspection;
+    private final Optional<HeldByCluster> held;
     private final ReplicaId self;
     private final RaftMetrics raftMetrics;
     private final SlowRequests slowRequests;
@@ -203,6 +204,7 @@ public final class StorageNode implements AutoCloseable {
             tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
             tls.keepNames(List.of(config.host()));
             inspection = inspection();
+            held = fetchSettings();
             raftMetrics = new RaftMetrics(registry);
             diskMonitor = new DiskMonitor(disk, config.data(), probes);
             RocksNodeStore rocks =
@@ -249,6 +251,21 @@ public final class StorageNode implements AutoCloseable {
         }
     }
 
+    private Optional<HeldByCluster> fetchSettings() {
+        return config.overridable().map(own -> HeldByCluster.open(own, tls, parts));
+    }
+
+    /// The timing with the cluster's settings.
+    private NodeConfig.Timing timing() {
+        return held.map(cluster -> cluster.settings().current()).orElse(config).timing();
+    }
+
+    private void apply(NodeConfig changed, Scrubber scrubber) {
+        scrubber.setPeriod(changed.timing().scrubPeriod());
+        slowRequests.setThreshold(changed.timing().slowRequest());
+        transfers.setRate(changed.copyBytesPerSecond());
+    }
+
     private InspectionService inspection() {
         InspectionService own = new InspectionService("node", config.id().value(), registry);
         own.addCheck(tls::check);
@@ -285,17 +302,20 @@ public final class StorageNode implements AutoCloseable {
     }
 
     private HeartbeatExchange exchange(Utilization diskLoad) {
-        return new HeartbeatExchange(
-                node(),
-                replicas,
-                indexes,
+        Scrubber scrubber =
                 new Scrubber(
                         self,
                         replicas,
                         threads.pool("scrub-", 1),
                         clusterClock::millis,
                         config.timing().scrubPeriod(),
-                        Scrubber.SLICE_BYTES),
+                        Scrubber.SLICE_BYTES);
+        held.ifPresent(cluster -> cluster.follow(inspection, changed -> apply(changed, scrubber)));
+        return new HeartbeatExchange(
+                node(),
+                replicas,
+                indexes,
+                scrubber,
                 capacity,
                 clusterClock,
                 membership,
@@ -491,7 +511,7 @@ public final class StorageNode implements AutoCloseable {
                         membership.cluster(),
                         reads,
                         threads.elastic("write-decode-", CORES),
-                        config.timing().stalenessMax(),
+                        timing().stalenessMax(),
                         config.timing().electionMin(),
                         new RequestMetrics(registry),
                         new SlowRequestWatch(
@@ -531,13 +551,12 @@ public final class StorageNode implements AutoCloseable {
         int port = port(directory, DataDirectory.RAFT_PORT, config.raftPort());
         new OwnAddress(config.host() + ":" + port, config.bind(), port)
                 .requireKnown(directory.raft(), self);
+        boolean leases = timing().leaderLeases();
         RatisConfig settings =
                 RatisConfig.of(self, config.bind(), port, directory.raft())
                         .withTls(raftTls(tls))
                         .withDisk(diskMonitor)
-                        .withLeases(() ->
-                                config.timing().leaderLeases()
-                                        && membership.level().has(Level.LEADER_LEASES))
+                        .withLeases(() -> leases && membership.level().has(Level.LEADER_LEASES))
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(
                                 config.timing().electionMin(), config.timing().electionMax());

@@ -47,7 +47,7 @@ public final class Scrubber {
     private final Replicas replicas;
     private final Executor reader;
     private final LongSupplier clockMs;
-    private final Duration period;
+    private volatile Duration period;
     private final long sliceBytes;
     private final Semaphore slices = new Semaphore(SLICES_MAX);
     private final Map<Replica, ScrubReport> findings = new ConcurrentHashMap<>();
@@ -69,6 +69,10 @@ public final class Scrubber {
         this.period = period;
         this.sliceBytes = sliceBytes;
         replicas.onScrub(this::applied);
+    }
+
+    public void setPeriod(Duration period) {
+        this.period = period;
     }
 
     private void applied(Replica replica, Bytes stored) {

@@ -9,12 +9,16 @@ final class Throttle {
     /// The maximum unused allowance that carries over as a burst.
     private static final long SLACK_NANOS = 200_000_000;
 
-    private final double nanosPerByte;
+    private volatile double nanosPerByte;
     private long freeAtNanos;
 
     Throttle(long bytesPerSecond) {
-        nanosPerByte = NANOS_PER_SECOND / bytesPerSecond;
+        setRate(bytesPerSecond);
         freeAtNanos = System.nanoTime();
+    }
+
+    void setRate(long bytesPerSecond) {
+        nanosPerByte = NANOS_PER_SECOND / bytesPerSecond;
     }
 
     void pass(long bytes) {

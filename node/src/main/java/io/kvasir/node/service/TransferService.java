@@ -75,6 +75,10 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         return places.availablePermits() < COPIES_MAX;
     }
 
+    public void setRate(long bytesPerSecond) {
+        throttle.setRate(bytesPerSecond);
+    }
+
     @Override
     public void passFence(PassFenceRequest request, StreamObserver<PassFenceResponse> observer) {
         if (rejectIfOtherCluster(request.getCluster(), observer)) {

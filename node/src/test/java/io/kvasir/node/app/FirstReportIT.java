@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -92,6 +93,7 @@ class FirstReportIT {
                 NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
                 0,
                 TlsConfig.OFF,
-                TracingConfig.OFF);
+                TracingConfig.OFF,
+                Optional.empty());
     }
 }

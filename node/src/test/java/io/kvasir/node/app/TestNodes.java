@@ -136,7 +136,8 @@ final class TestNodes implements AutoCloseable {
                         NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
                         changeLogLimits.getOrDefault(name, 0L),
                         TlsConfig.OFF,
-                        TracingConfig.OFF);
+                        TracingConfig.OFF,
+                        Optional.empty());
         StorageNode node =
                 StorageNode.start(
                         config,

@@ -1,6 +1,7 @@
 package io.kvasir.router.access;
 
 import io.kvasir.access.audit.AuditEvent;
+import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.Account;
@@ -81,6 +82,10 @@ public final class AccessControl {
         this.audit = audit;
         this.clock = clock;
         this.timeout = timeout;
+    }
+
+    public void setAuditLevel(AuditLevel level) {
+        audit.setLevel(level);
     }
 
     public Optional<Principals> principals() {

@@ -176,6 +176,7 @@ public final class CopyAccess {
         try {
             // A backup whose manifest is corrupt has no table.
             return control.backups
+                    .filter(Backups::hasArchives)
                     .map(lookup)
                     .filter(table -> !table.getName().isEmpty())
                     .map(table -> source(ClusterCodec.fromWire(table)));

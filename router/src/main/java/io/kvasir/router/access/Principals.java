@@ -71,7 +71,7 @@ public final class Principals {
     }
 
     /// Returns the access key id of a Basic authorization header, if its secret is correct.
-    Optional<String> verify(String authorization) {
+    public Optional<String> verify(String authorization) {
         if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return Optional.empty();
         }

@@ -15,6 +15,7 @@ import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.BulkAccess;
@@ -34,22 +35,30 @@ import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The wiring of the features that run as jobs: backups, exports, imports, bulk operations and
 /// global tables.
 final class JobServices {
-    private final Archives archives;
+    private final Jobs jobs;
+    private final MeterRegistry registry;
     private final Backups backups;
     private final Transfers transfers;
     private final BulkJobs bulk;
     private final JobRunner runner;
+    private final Set<String> measured = new HashSet<>();
     private final MultiRegion regions;
     private final StrongTables strong;
     private final TableAdmin tables;
     private final String region;
+    private volatile Archives opened = Archives.NONE;
+    private List<String> locations = List.of();
+    private boolean runsArchiveJobs;
 
     /// `parts` receives what must be closed.
     JobServices(
@@ -60,23 +69,18 @@ final class JobServices {
             Closing parts) {
         DataPlane data = Router.guarded(config, cache.data());
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
-        Jobs jobs =
+        this.registry = registry;
+        jobs =
                 new Jobs(
                         new TableJobStore(core.data(), core.tables(), new ChangeLists(core)::list),
                         clock,
                         new CommonLevel(core.controlPlane()));
-        try {
-            archives =
-                    parts.add(
-                            MountedDirectory.guard(Archives.parse(config.jobs().archives()), jobs));
-            backups = parts.add(new Backups(core, data, archives, jobs, clock));
-        } catch (InvalidArgumentException e) {
-            throw new SettingsException(String.valueOf(e.getMessage()));
-        }
+        Archives archives = parts.add(Archives.following(() -> opened));
+        backups = parts.add(new Backups(core, data, jobs, clock));
         runner = new JobRunner(jobs);
-        backups.start(runner, registry);
+        backups.measure(registry);
         transfers = new Transfers(core, jobs, archives, backups, backups::parts);
-        transfers.register(runner);
+
         bulk = new BulkJobs(BulkContext.of(core, jobs, cache.dataWithExpired(), archives));
         tables = core.tables();
         region = config.dynamodb().region();
@@ -85,6 +89,40 @@ final class JobServices {
                 parts.add(
                         new MultiRegion(
                                 region, config.jobs().regions(), core, jobs, runner, registry));
+        try {
+            useArchives(config.jobs().archives());
+        } catch (InvalidArgumentException e) {
+            throw new SettingsException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Applies the setting `archives`. A router takes no jobs on archives before it has one.
+    ///
+    /// @throws InvalidArgumentException if one is unusable; nothing is changed
+    synchronized void useArchives(List<String> setting) {
+        if (setting.equals(locations)) {
+            return;
+        }
+        Archives next = MountedDirectory.guard(Archives.parse(setting), jobs);
+        Archives unused = next;
+        try {
+            backups.use(next);
+            unused = opened;
+            opened = next;
+            locations = setting;
+        } finally {
+            unused.close();
+        }
+        if (!runsArchiveJobs) {
+            runsArchiveJobs = true;
+            backups.start(runner);
+            transfers.register(runner);
+            measureJobs();
+        }
+    }
+
+    void archiveConfig(Supplier<ClusterConfig> source) {
+        backups.archiveConfig(source);
     }
 
     void start(Optional<AccessControl> access, MeterRegistry registry, Closing parts) {
@@ -92,7 +130,16 @@ final class JobServices {
                 BulkJobs.KIND,
                 Integer.MAX_VALUE,
                 bulk.handler(owner -> BulkAccess.rights(access, owner)));
+        measureJobs();
+        // Closed first, so that no job outlives what it uses.
+        parts.add(runner).start();
+    }
+
+    private synchronized void measureJobs() {
         for (String kind : runner.kinds()) {
+            if (!measured.add(kind)) {
+                continue;
+            }
             Gauge.builder(
                             "kvasir.jobs.running",
                             runner,
@@ -104,8 +151,6 @@ final class JobServices {
                     .description("Jobs that this router is running")
                     .register(registry);
         }
-        // Closed first, so that no job outlives what it uses.
-        parts.add(runner).start();
     }
 
     /// @param operations executes the DynamoDB calls that other regions forward
@@ -126,11 +171,6 @@ final class JobServices {
     }
 
     Features features() {
-        return new Features(
-                Optional.of(backups).filter(_ -> !archives.isEmpty()),
-                transfers,
-                bulk,
-                regions,
-                strong);
+        return new Features(Optional.of(backups), transfers, bulk, regions, strong);
     }
 }

@@ -1,9 +1,12 @@
 package io.kvasir.router.app;
 
 import io.grpc.BindableService;
+import io.grpc.Deadline;
 import io.grpc.ServerInterceptor;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.cache.ChangeLists;
 import io.kvasir.partiql.StatementService;
@@ -15,6 +18,7 @@ import io.kvasir.router.access.TableWarnings;
 import io.kvasir.router.auth.Authenticator;
 import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.router.cache.RouterCache;
+import io.kvasir.router.config.ConfigEditor;
 import io.kvasir.router.console.ConsoleLink;
 import io.kvasir.router.console.NodePings;
 import io.kvasir.router.console.RouterReports;
@@ -29,6 +33,7 @@ import io.kvasir.router.grpc.CacheService;
 import io.kvasir.router.grpc.CallDispatcher;
 import io.kvasir.router.grpc.ChangesService;
 import io.kvasir.router.grpc.ClusterProxy;
+import io.kvasir.router.grpc.ConfigurationService;
 import io.kvasir.router.grpc.DataService;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
@@ -63,6 +68,8 @@ import io.kvasir.streams.ChangeStreams;
 import io.kvasir.streams.group.GroupService;
 import io.kvasir.streams.watch.TableWatches;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +77,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,16 +98,13 @@ public final class Router implements AutoCloseable {
     private final AdminServer http;
     private final HttpServer dynamodb;
     private final Closing parts;
+    private final Shared shared;
 
     private Router(
-            RouterConfig config,
-            RoutingCore core,
-            RpcServer grpc,
-            AdminServer http,
-            HttpServer dynamodb,
-            Closing parts) {
-        this.config = config;
-        this.core = core;
+            Shared shared, RpcServer grpc, AdminServer http, HttpServer dynamodb, Closing parts) {
+        this.shared = shared;
+        this.config = shared.config;
+        this.core = shared.core;
         this.grpc = grpc;
         this.http = http;
         this.dynamodb = dynamodb;
@@ -134,7 +139,12 @@ public final class Router implements AutoCloseable {
             ExecutorService threads,
             JobServices jobs,
             Optional<AccessControl> access,
-            RoleAccess roles) {
+            RoleAccess roles,
+            Optional<HeldByCluster> held) {
+        Optional<ConfigEditor> editor() {
+            return held.map(cluster -> cluster.editor(core, unrestrictedKeys(config).keySet()));
+        }
+
         DataPlane served(DataPlane cached) {
             return metrics.measuring(guarded(config, cached));
         }
@@ -162,15 +172,17 @@ public final class Router implements AutoCloseable {
         }
     }
 
-    private static Router start(RouterConfig config, Closing parts) {
-        PrometheusMeterRegistry registry = Metrics.registry("router", config.name());
+    private static Router start(RouterConfig local, Closing parts) {
+        PrometheusMeterRegistry registry = Metrics.registry("router", local.name());
         parts.add(registry::close);
-        SlowRequests slow = new SlowRequests(config.name(), config.slowRequest());
+        SlowRequests slow = new SlowRequests(local.name(), local.slowRequest());
         RouterMetrics metrics = new RouterMetrics(registry, slow);
         ServerTls tls =
                 parts.add(
                         ServerTls.start(
-                                config.security().tls(), Role.ROUTER, config.host(), registry));
+                                local.security().tls(), Role.ROUTER, local.host(), registry));
+        var held = local.security().overridable().map(_ -> new HeldByCluster(local, tls, parts));
+        RouterConfig config = held.map(HeldByCluster::config).orElse(local);
         var tracing = Tracing.start(config.tracing(), "router", config.name()).map(parts::add);
         NetworkThreads network = parts.add(NetworkThreads.start());
         RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
@@ -181,7 +193,9 @@ public final class Router implements AutoCloseable {
         measure(metrics, limit, core);
         JobServices jobs = new JobServices(config, core, cache, registry, parts);
         InspectionService own = new InspectionService("router", config.name(), registry);
-        Optional<AccessControl> access = accessControl(config, core, jobs, own, registry, parts);
+        Optional<Principals> principals = principals(config, held, own, registry, parts);
+        var access = accessControl(config, core, jobs, principals, registry, parts);
+        held.ifPresent(cluster -> cluster.follow(jobs, access.orElseThrow(), slow, parts));
         jobs.start(access, registry, parts);
         ExecutorService threads = routed.newVirtualThreads();
         parts.add(threads::shutdownNow);
@@ -201,11 +215,24 @@ public final class Router implements AutoCloseable {
                         threads,
                         jobs,
                         access,
-                        new RoleAccess(access));
+                        new RoleAccess(access),
+                        held);
         threads.execute(shared.roles::refreshKeys);
-        ConsoleLink console = parts.add(new ConsoleLink(config.security().users().isPresent()));
+        return serve(shared, own, registry, slow, parts);
+    }
 
-        core.connect(tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
+    private static Router serve(
+            Shared shared,
+            InspectionService own,
+            PrometheusMeterRegistry registry,
+            SlowRequests slow,
+            Closing parts) {
+        RouterConfig config = shared.config;
+        RoutingCore core = shared.core;
+        JobServices jobs = shared.jobs;
+        ConsoleLink console = parts.add(new ConsoleLink(config.security().hasUsers()));
+
+        core.connect(shared.tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, own, console, parts);
         AdminServer http = parts.add(startAdmin(shared, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
@@ -216,7 +243,7 @@ public final class Router implements AutoCloseable {
                 new RouterReports(registry, own, jobs::running, jobs::problems, slow));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
-        return new Router(config, core, grpc, http, dynamodb, parts).logAddresses();
+        return new Router(shared, grpc, http, dynamodb, parts).logAddresses();
     }
 
     private static void addChecks(Shared shared, InspectionService own) {
@@ -227,6 +254,7 @@ public final class Router implements AutoCloseable {
                 shared.config,
                 shared.jobs.features().regions().linked(),
                 unrestrictedKeys(shared.config).keySet());
+        shared.held.ifPresent(cluster -> own.addCheck(cluster::check));
     }
 
     private static AdminServer startAdmin(Shared shared, PrometheusMeterRegistry registry) {
@@ -283,6 +311,7 @@ public final class Router implements AutoCloseable {
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
                         new MaintenanceProxy(core, dispatcher, own, shared.threads),
+                        new ConfigurationService(shared.editor(), dispatcher),
                         new ClusterProxy(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
         interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
@@ -316,7 +345,7 @@ public final class Router implements AutoCloseable {
             RouterConfig config,
             RoutingCore core,
             JobServices jobs,
-            InspectionService own,
+            Optional<Principals> principals,
             PrometheusMeterRegistry registry,
             Closing parts) {
         SecurityConfig security = config.security();
@@ -325,11 +354,6 @@ public final class Router implements AutoCloseable {
         }
         Clock clock = Clock.systemUTC();
         Account account = new Account(config.dynamodb().region(), config.dynamodb().account());
-        Optional<UsersFile> watched =
-                security.users().map(file -> parts.add(UsersFile.watch(file, registry, account)));
-        watched.ifPresent(users -> own.addCheck(users::check));
-        Optional<Principals> principals =
-                watched.map(users -> new Principals(users::current, unrestrictedKeys(config)));
         AuditLog audit =
                 parts.add(AuditLog.open(security.audit(), security.auditFile(), clock, registry));
         return Optional.of(
@@ -341,6 +365,22 @@ public final class Router implements AutoCloseable {
                         clock,
                         config.requestTimeout(),
                         jobs.features().backups()));
+    }
+
+    private static Optional<Principals> principals(
+            RouterConfig config,
+            Optional<HeldByCluster> held,
+            InspectionService own,
+            PrometheusMeterRegistry registry,
+            Closing parts) {
+        Optional<Path> path = config.security().users();
+        if (path.isEmpty()) {
+            return held.map(cluster -> cluster.principals(unrestrictedKeys(config)));
+        }
+        Account account = new Account(config.dynamodb().region(), config.dynamodb().account());
+        UsersFile file = parts.add(UsersFile.watch(path.get(), registry, account));
+        own.addCheck(file::check);
+        return Optional.of(new Principals(file::current, unrestrictedKeys(config)));
     }
 
     private static Map<String, String> unrestrictedKeys(RouterConfig config) {
@@ -451,6 +491,32 @@ public final class Router implements AutoCloseable {
                         authenticator(shared, "sts", clock),
                         shared.threads),
                 shared.tls.dynamoDb());
+    }
+
+    /// Adds the user `admin`, unless the cluster has ever held users. Needs `cluster-config`, and
+    /// waits up to a minute for the cluster to form.
+    ///
+    /// @throws io.kvasir.model.error.RequestFailedException if it should be called again
+    public void createFirstAdmin() {
+        shared.editor().orElseThrow().createFirstAdmin(Deadline.after(1, TimeUnit.MINUTES));
+    }
+
+    /// Reads the users in the copy of a router with `cluster-config`.
+    public static Optional<Users> storedUsers(Path mapCache) throws IOException {
+        return HeldByCluster.file(mapCache)
+                .read()
+                .map(copy -> copy.getUsers().getText())
+                .filter(text -> !text.isEmpty())
+                .map(Users::parse);
+    }
+
+    /// Whether a Basic authorization header has a valid access key.
+    public boolean authenticates(String authorization) {
+        return shared.access
+                .flatMap(AccessControl::principals)
+                .flatMap(known -> known.verify(authorization))
+                .filter(id -> !SessionCredentials.isKeyId(id))
+                .isPresent();
     }
 
     /// The `host:port` of the gRPC API.

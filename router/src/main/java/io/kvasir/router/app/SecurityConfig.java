@@ -1,6 +1,7 @@
 package io.kvasir.router.app;
 
 import io.kvasir.access.audit.AuditLevel;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.tls.TlsConfig;
 import java.nio.file.Path;
@@ -9,19 +10,26 @@ import java.util.Optional;
 
 /// The security settings of a router.
 ///
-/// @param users the users file; if absent, no policy is enforced
+/// @param users the users file; it takes precedence over the cluster's users
 /// @param audit the data requests to audit
 /// @param auditFile if absent, the audit log goes to standard error
 /// @param encryptedVolumes whether the operator declares that all data is on encrypted volumes
+/// @param overridable the source of the router's settings, if `cluster-config` is on
 public record SecurityConfig(
         TlsConfig tls,
         Optional<Path> users,
         AuditLevel audit,
         Optional<Path> auditFile,
-        boolean encryptedVolumes) {
+        boolean encryptedVolumes,
+        Optional<Settings> overridable) {
     public static final SecurityConfig OFF =
             new SecurityConfig(
-                    TlsConfig.OFF, Optional.empty(), AuditLevel.OFF, Optional.empty(), false);
+                    TlsConfig.OFF,
+                    Optional.empty(),
+                    AuditLevel.OFF,
+                    Optional.empty(),
+                    false,
+                    Optional.empty());
 
     static SecurityConfig from(Settings settings) {
         settings.rejectBlank("users");
@@ -31,11 +39,17 @@ public record SecurityConfig(
                 settings.optionalPath("users"),
                 settings.choice("audit", AuditLevel.OFF, List.of(AuditLevel.values())),
                 settings.optionalPath("audit-file"),
-                settings.flag("encrypted-volumes", false));
+                settings.flag("encrypted-volumes", false),
+                ClusterSetting.overridable(settings));
+    }
+
+    /// Whether callers are authenticated, and policies enforced.
+    boolean hasUsers() {
+        return users.isPresent() || overridable.isPresent();
     }
 
     /// Whether requests are authorized or audited.
     boolean guardsRequests() {
-        return users.isPresent() || audit != AuditLevel.OFF || auditFile.isPresent();
+        return hasUsers() || audit != AuditLevel.OFF || auditFile.isPresent();
     }
 }

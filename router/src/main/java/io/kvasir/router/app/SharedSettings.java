@@ -28,7 +28,7 @@ final class SharedSettings {
                 .share("regions", new TreeSet<>(regions))
                 .share("strict-arns", dynamodb.strictArns())
                 .share("strong-index-reads", config.strongIndexReads())
-                .share("users", config.security().users().isPresent());
+                .share("users", config.security().hasUsers());
     }
 
     /// The name and store of a valid archive, and whether it is encrypted. The other options may

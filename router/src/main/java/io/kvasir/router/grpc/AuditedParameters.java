@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The conversion of a gRPC request for the audit log. It omits bytes and items, which hold keys
-/// and values.
+/// and values, and the fields that are marked as secret.
 final class AuditedParameters {
     private AuditedParameters() {}
 
@@ -23,7 +23,7 @@ final class AuditedParameters {
             // Such a flag is absent when it switches something off.
             boolean isFlag =
                     field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN && !field.hasPresence();
-            if (isFlag || present.containsKey(field)) {
+            if ((isFlag || present.containsKey(field)) && !field.getOptions().getDebugRedact()) {
                 plain(request.getField(field))
                         .ifPresent(value -> fields.put(field.getName(), value));
             }

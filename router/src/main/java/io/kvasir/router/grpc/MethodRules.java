@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.DescribeRecoveryRequest;
@@ -84,6 +85,8 @@ final class MethodRules {
         addRegions();
         addRegionLinks();
         addCluster();
+        addConfigChange(ConfigurationGrpc.getPutUsersMethod());
+        addConfigChange(ConfigurationGrpc.getChangeSettingsMethod());
     }
 
     @SuppressWarnings("unchecked") // `add` pairs each method with a rule for its request type.
@@ -319,6 +322,17 @@ final class MethodRules {
                 : List.of(replicate);
     }
 
+    /// The service audits the grant, because only it knows what changes.
+    private <Q> void addConfigChange(MethodDescriptor<Q, ?> method) {
+        Permission needed =
+                Permission.kvasir(
+                        Objects.requireNonNull(method.getBareMethodName()), Resource.ACCOUNT);
+        rules.put(
+                method.getFullMethodName(),
+                new Rule<Q>(
+                        Check.ONCE_AND_ITEMS, _ -> List.of(), (_, guard) -> guard.recheck(needed)));
+    }
+
     private void addCluster() {
         List<MethodDescriptor<?, ?>> methods =
                 List.of(
@@ -329,6 +343,8 @@ final class MethodRules {
                         ClusterGrpc.getMovePartitionMethod(),
                         ClusterGrpc.getTransferLeaderMethod(),
                         ClusterGrpc.getChangeNodeMethod(),
+                        ConfigurationGrpc.getGetUsersMethod(),
+                        ConfigurationGrpc.getListSettingsMethod(),
                         MaintenanceGrpc.getChangeControlPlaneMethod(),
                         MaintenanceGrpc.getFinalizeUpgradeMethod(),
                         MaintenanceGrpc.getGetDiagnosticsMethod(),

@@ -41,6 +41,7 @@ import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GroupsGrpc;
@@ -162,6 +163,10 @@ class SecuredRouterTest {
             RecoverPartitions | kvasir:RecoverPartitions | |
             ScrubPartitions | kvasir:ScrubPartitions | |
             SetLeaderZone | kvasir:SetLeaderZone | |
+            GetUsers | kvasir:GetUsers | |
+            PutUsers | kvasir:PutUsers | |
+            ListSettings | kvasir:ListSettings | |
+            ChangeSettings | kvasir:ChangeSettings | |
             RaiseReplicationFactor | kvasir:RaiseReplicationFactor | |
             FinalizeUpgrade | kvasir:FinalizeUpgrade | |
             ChangeControlPlane | kvasir:ChangeControlPlane | |
@@ -208,6 +213,7 @@ class SecuredRouterTest {
                             BackupsGrpc.getServiceDescriptor(),
                             BulkOperationsGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
+                            ConfigurationGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor(),
                             RegionLinkGrpc.getServiceDescriptor(),
                             TablesGrpc.getServiceDescriptor(),

@@ -131,14 +131,14 @@ public final class SimulatedControlPlanes {
                                 new LeaderGate(log, addresses, host.timers),
                                 simulation.clock(),
                                 new CompositeMeterRegistry()),
-                        limits,
+                        () -> limits,
                         host.timers,
                         host.random());
         host.serveOnThreads();
         host.serve(
                 core
                         .services(
-                                Enforcement.OFF,
+                                () -> Enforcement.OFF,
                                 new TlsReports(name, TlsStatus::getDefaultInstance),
                                 new LastHeartbeats(),
                                 List::of)

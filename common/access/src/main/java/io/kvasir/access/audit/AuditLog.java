@@ -47,7 +47,7 @@ public final class AuditLog implements AutoCloseable {
 
     private record Line(Share share, String text) {}
 
-    private final AuditLevel level;
+    private volatile AuditLevel level;
     private final Sink sink;
     private final Clock clock;
     private final Map<Kind, Share> shares = new EnumMap<>(Kind.class);
@@ -108,6 +108,10 @@ public final class AuditLog implements AutoCloseable {
                 out.write(bytes);
             }
         }
+    }
+
+    public void setLevel(AuditLevel level) {
+        this.level = level;
     }
 
     /// Whether events of this kind are written, and therefore worth building.

@@ -47,6 +47,7 @@ public final class Actions {
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
             FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems
+            GetUsers PutUsers ListSettings ChangeSettings
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
 

@@ -65,6 +65,8 @@ public final class ArchiveVerifier {
         var _ = IdleSpans.read(archive, "", this::add);
         MapCopies.clusters(archive)
                 .forEach(cluster -> check(() -> MapCopies.newest(archive, cluster)));
+        ConfigCopies.clusters(archive)
+                .forEach(cluster -> check(() -> ConfigCopies.newest(archive, cluster)));
     }
 
     private void backup(String id) {

@@ -56,6 +56,24 @@ public final class BackupStore {
                 archive.store(), archive.keyFile().map(ArchiveKeys::read).orElse(ArchiveKeys.NONE));
     }
 
+    public boolean isEncrypted() {
+        return !keys.isEmpty();
+    }
+
+    /// Like `get`, but rejects an unencrypted object, which any writer of the archive could forge.
+    <T> T getAuthentic(String name, Parser<T> parser) {
+        try {
+            byte[] object = store.get(name, CONTENT_BYTES_MAX);
+            byte[] frame = frame(name, object);
+            if (object[HEADER_BYTES - 1] == 0) {
+                throw new CorruptArchiveException(name, "is not encrypted, so it may be forged");
+            }
+            return parse(name, frame, parser);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
     int objectBytes() {
         return objectBytes;
     }

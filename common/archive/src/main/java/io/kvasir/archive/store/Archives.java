@@ -7,19 +7,27 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The archives of the router setting `archives`. Callers can name no others. The first is the
 /// default.
-public record Archives(List<Archive> all) implements AutoCloseable {
+public final class Archives implements AutoCloseable {
     public static final Archives NONE = new Archives(List.of());
 
     private static final Pattern ENTRY = Pattern.compile("(\\w[\\w.-]{0,62})\\s*=\\s*(.+)");
 
-    public Archives {
-        all = List.copyOf(all);
+    private final Supplier<List<Archive>> current;
+
+    private Archives(Supplier<List<Archive>> current) {
+        this.current = current;
+    }
+
+    public Archives(List<Archive> archives) {
+        List<Archive> all = List.copyOf(archives);
+        current = () -> all;
         Set<String> names = new HashSet<>();
         for (Archive archive : all) {
             if (!names.add(archive.name())) {
@@ -27,6 +35,15 @@ public record Archives(List<Archive> all) implements AutoCloseable {
                         "archives has the name " + archive.name() + " twice");
             }
         }
+    }
+
+    /// Returns a view of a setting that can change.
+    public static Archives following(Supplier<Archives> setting) {
+        return new Archives(() -> setting.get().all());
+    }
+
+    public List<Archive> all() {
+        return current.get();
     }
 
     public static Archives of(Archive... archives) {
@@ -51,7 +68,7 @@ public record Archives(List<Archive> all) implements AutoCloseable {
     }
 
     public boolean isEmpty() {
-        return all.isEmpty();
+        return all().isEmpty();
     }
 
     /// @param name empty for the default archive
@@ -62,7 +79,7 @@ public record Archives(List<Archive> all) implements AutoCloseable {
                     ErrorCode.PRECONDITION_FAILED,
                     "no archive is configured; set the router setting archives, for example to backups=file:/mnt/backups");
         }
-        return all.stream()
+        return all().stream()
                 .filter(archive -> name.isEmpty() || archive.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
@@ -71,13 +88,13 @@ public record Archives(List<Archive> all) implements AutoCloseable {
                                 "'"
                                         + name
                                         + "' is not a configured archive; the router setting archives has: "
-                                        + all.stream()
+                                        + all().stream()
                                                 .map(Archive::name)
                                                 .collect(Collectors.joining(", "))));
     }
 
     @Override
     public void close() {
-        all.forEach(archive -> archive.store().close());
+        all().forEach(archive -> archive.store().close());
     }
 }

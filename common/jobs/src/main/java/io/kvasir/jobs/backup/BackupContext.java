@@ -15,27 +15,48 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongToIntFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// The ports and tuning of backups.
 ///
-/// @param stores by archive name, the default first
+/// @param currentStores by archive name, the default first
 /// @param interval the time between two log segments
 /// @param parts the number of jobs for so many bytes
 public record BackupContext(
         SourceTables tables,
         BulkStorage storage,
         Jobs jobs,
-        SequencedMap<String, BackupStore> stores,
+        Supplier<SequencedMap<String, BackupStore>> currentStores,
         RandomGenerator random,
         Duration interval,
         LongToIntFunction parts) {
+    /// A context whose archives never change.
+    public BackupContext(
+            SourceTables tables,
+            BulkStorage storage,
+            Jobs jobs,
+            SequencedMap<String, BackupStore> stores,
+            RandomGenerator random,
+            Duration interval,
+            LongToIntFunction parts) {
+        this(tables, storage, jobs, () -> stores, random, interval, parts);
+    }
+
+    SequencedMap<String, BackupStore> stores() {
+        return currentStores.get();
+    }
+
     long nowMs() {
         return jobs.now().toEpochMilli();
     }
 
     /// Checks an archive name, and replaces an empty one by the default.
     String archive(String name) {
+        return archive(name, stores());
+    }
+
+    private static String archive(String name, SequencedMap<String, BackupStore> stores) {
         if (stores.isEmpty()) {
             throw new RequestFailedException(
                     ErrorCode.RECOVERY_UNAVAILABLE,
@@ -54,11 +75,12 @@ public record BackupContext(
 
     /// @param filter empty for all archives
     List<String> archives(String filter) {
-        return filter.isEmpty() ? List.copyOf(stores.keySet()) : List.of(archive(filter));
+        return filter.isEmpty() ? List.copyOf(stores().keySet()) : List.of(archive(filter));
     }
 
     BackupStore store(String archive) {
-        return Objects.requireNonNull(stores.get(archive(archive)));
+        SequencedMap<String, BackupStore> stores = stores();
+        return Objects.requireNonNull(stores.get(archive(archive, stores)));
     }
 
     BackupCatalog catalog(String archive) {

@@ -3,6 +3,7 @@ package io.kvasir.jobs.backup;
 import com.google.common.base.Suppliers;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupCatalog;
+import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.MapCopies;
 import io.kvasir.jobs.Job;
 import io.kvasir.model.table.Table;
@@ -37,6 +38,7 @@ final class BackupWatcher {
     private ClusterMap examined = ClusterMap.EMPTY;
     private ClusterMap compared = ClusterMap.EMPTY;
     private List<?> copied = List.of();
+    private Map<String, BackupStore> stores = Map.of();
 
     BackupWatcher(BackupContext context, Supplier<ClusterMap> maps) {
         this.context = context;
@@ -138,14 +140,16 @@ final class BackupWatcher {
     /// Copies the map to the default archive if it has changed.
     void copyMap() {
         ClusterMap map = maps.get();
-        if (map.equals(compared)) {
+        Map<String, BackupStore> now = context.stores();
+        if (now.isEmpty() || (map.equals(compared) && now.equals(stores))) {
             return;
         }
-        List<?> content = List.of(map.version(), List.copyOf(map.tables()));
+        List<?> content = List.of(now, map.version(), List.copyOf(map.tables()));
         if (map.isComplete() && map.cluster() != 0 && !content.equals(copied)) {
             MapCopies.write(context.store(""), map.toUpdate());
             copied = content;
         }
         compared = map;
+        stores = now;
     }
 }

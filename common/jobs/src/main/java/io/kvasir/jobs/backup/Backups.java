@@ -2,6 +2,7 @@ package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
@@ -14,6 +15,7 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.Backup;
@@ -54,6 +56,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -91,15 +94,13 @@ public final class Backups implements AutoCloseable {
     private final BackupThreads threads = new BackupThreads();
     private final Semaphore itemRestores = new Semaphore(1, true);
     private long clockUpdatedNanos;
+    private volatile SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
     private volatile Supplier<List<HealthProblem>> problems = List::of;
 
     /// @param data enforces the callers' policies, for [#restoreItems]
     /// @param clock that of `jobs`, which this object keeps up to date
-    /// @throws InvalidArgumentException if an archive's key file is unusable
-    public Backups(RoutingCore core, DataPlane data, Archives archives, Jobs jobs, JobClock clock) {
+    public Backups(RoutingCore core, DataPlane data, Jobs jobs, JobClock clock) {
         this.clock = clock;
-        SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
-        archives.all().forEach(archive -> stores.put(archive.name(), BackupStore.of(archive)));
         this.core = core;
         this.data = data;
         this.managed = new ManagedTables(core);
@@ -108,13 +109,43 @@ public final class Backups implements AutoCloseable {
                         new ClusterTables(managed, core::map, clock),
                         core.bulk(),
                         jobs,
-                        stores,
+                        () -> stores,
                         new SecureRandom(),
                         INTERVAL,
                         this::parts);
         this.onDemand = new OnDemandBackups(context);
         this.points = new RestorePoints(context);
         this.restores = new RestoreJob(context, managed, points);
+    }
+
+    /// Replaces the archives. Running jobs continue in the archive of the same name.
+    ///
+    /// @throws InvalidArgumentException if a key file is unusable; nothing is changed
+    public void use(Archives archives) {
+        SequencedMap<String, BackupStore> opened = new LinkedHashMap<>();
+        archives.all().forEach(archive -> opened.put(archive.name(), BackupStore.of(archive)));
+        stores = opened;
+    }
+
+    public boolean hasArchives() {
+        return !stores.isEmpty();
+    }
+
+    /// Keeps a copy of the cluster's users and settings in the default archive, if that is
+    /// encrypted.
+    public void archiveConfig(Supplier<ClusterConfig> source) {
+        AtomicReference<List<?>> copied = new AtomicReference<>(List.of());
+        threads.repeat(
+                "archive the users and settings",
+                Duration.ofSeconds(1),
+                () -> {
+                    ClusterConfig config = source.get();
+                    var first = stores.firstEntry();
+                    if (first != null && !List.of(first, config).equals(copied.get())) {
+                        ConfigCopies.write(first.getValue(), config);
+                        copied.set(List.of(first, config));
+                    }
+                });
     }
 
     /// The number of jobs for so many bytes. More than the cluster can run at once would gain
@@ -126,15 +157,17 @@ public final class Backups implements AutoCloseable {
                 Math.max(wanted, Math.ceilDiv(bytes, PART_BYTES_MAX)), 1, Parts.COUNT_MAX);
     }
 
-    /// Starts the background work. Without an archive, it only reports how far recovery is behind.
-    public void start(JobRunner runner, MeterRegistry registry) {
+    /// Starts to report the age of backups, and how far recovery is behind.
+    public void measure(MeterRegistry registry) {
         BackupAges ages = new BackupAges(context, core::map, registry);
         problems = ages::problems;
         threads.repeat(
                 "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
-        if (context.stores().isEmpty()) {
-            return;
-        }
+        threads.repeat("list backups", INTERVAL, ages::refreshOnDemand);
+    }
+
+    /// Starts the background work. Call it once, when there is an archive.
+    public void start(JobRunner runner) {
         runner.register(BackupJob.KIND, WRITERS_MAX, new BackupJob(context));
         runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
         runner.register(IdleRecoveryJob.KIND, PARENTS_MAX, new IdleRecoveryJob(context));
@@ -153,8 +186,6 @@ public final class Backups implements AutoCloseable {
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
         threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
-
-        threads.repeat("list backups", INTERVAL, ages::refreshOnDemand);
     }
 
     /// A slow response fails, because it would set the time back.

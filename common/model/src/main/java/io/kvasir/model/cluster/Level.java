@@ -92,6 +92,9 @@ public record Level(int value) implements Comparable<Level> {
     /// transactions.
     public static final Level COMBINED_STEPS = BULK_JOBS;
 
+    /// The control plane stores users and shared settings.
+    public static final Level CLUSTER_CONFIG = BULK_JOBS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = BULK_JOBS;
 

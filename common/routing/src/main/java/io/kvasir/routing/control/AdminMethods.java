@@ -4,8 +4,8 @@ import io.grpc.MethodDescriptor;
 import java.util.Set;
 
 /// The read-only methods of the administrative services: `Tables`, `Cluster`, `Maintenance`,
-/// `Backups` and `Regions`. Any other method counts as a write, so it is never repeated after an
-/// attempt that may have had an effect.
+/// `Configuration`, `Backups` and `Regions`. Any other method counts as a write, so it is never
+/// repeated after an attempt that may have had an effect.
 public final class AdminMethods {
     /// Names instead of descriptors, which would load all their message classes in every client.
     static final Set<String> READS =
@@ -18,6 +18,8 @@ public final class AdminMethods {
                     "kvasir.v1.Maintenance/CheckHealth",
                     "kvasir.v1.Maintenance/GetDiagnostics",
                     "kvasir.v1.Maintenance/DescribeZones",
+                    "kvasir.v1.Configuration/GetUsers",
+                    "kvasir.v1.Configuration/ListSettings",
                     "kvasir.v1.Backups/DescribeBackup",
                     "kvasir.v1.Backups/ListBackups",
                     "kvasir.v1.Backups/DescribeRecovery",

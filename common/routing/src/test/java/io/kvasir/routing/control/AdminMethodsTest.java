@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.MethodDescriptor;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -19,6 +20,7 @@ class AdminMethodsTest {
                             TablesGrpc.getServiceDescriptor(),
                             ClusterGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
+                            ConfigurationGrpc.getServiceDescriptor(),
                             BackupsGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor())
                     .flatMap(service -> service.getMethods().stream())

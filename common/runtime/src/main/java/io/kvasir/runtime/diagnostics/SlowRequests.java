@@ -25,7 +25,7 @@ public final class SlowRequests {
     private static final Duration KEPT = Duration.ofMinutes(15);
 
     private final String server;
-    private final long thresholdNanos;
+    private volatile long thresholdNanos;
     private final LongSupplier wallMillis;
     private final Deque<SlowRequest> latest = new ArrayDeque<>();
     private long second;
@@ -39,8 +39,12 @@ public final class SlowRequests {
 
     SlowRequests(String server, Duration threshold, LongSupplier wallMillis) {
         this.server = server;
-        this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
         this.wallMillis = wallMillis;
+        setThreshold(threshold);
+    }
+
+    public void setThreshold(Duration threshold) {
+        thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
     }
 
     public static Duration threshold(Settings settings) {

@@ -24,6 +24,7 @@ public final class Settings {
 
     private static final String ENVIRONMENT_PREFIX = "KVASIR_";
     private static final String DEFAULT_SOURCE = "default";
+    private static final String CLUSTER_SOURCE = "cluster";
 
     /// For a service named `kvasir-dynamodb`, Kubernetes sets variables such as
     /// `KVASIR_DYNAMODB_PORT` to values of this form. No setting has such a value.
@@ -53,6 +54,14 @@ public final class Settings {
                         .forEach((key, value) -> given.put(key, new Given(value, "file " + path))));
         flags.forEach((key, value) -> given.put(key, new Given(value, "flag")));
         return new Settings(given, environment);
+    }
+
+    /// Returns a copy in which the values that a cluster holds override all other sources.
+    public Settings overriddenBy(Map<String, String> ofCluster) {
+        Settings copy = new Settings(new LinkedHashMap<>(given), environment);
+        ofCluster.forEach((key, value) -> copy.given.put(key, new Given(value, CLUSTER_SOURCE)));
+        copy.requested.putAll(requested);
+        return copy;
     }
 
     public String text(String key, String fallback) {
@@ -238,7 +247,8 @@ public final class Settings {
 
     private Given find(String key, String fallback) {
         Given direct = given.get(key);
-        if (direct != null && direct.source().equals("flag")) {
+        if (direct != null
+                && (direct.source().equals("flag") || direct.source().equals(CLUSTER_SOURCE))) {
             return direct;
         }
         String variable = environment.get(environmentName(key));

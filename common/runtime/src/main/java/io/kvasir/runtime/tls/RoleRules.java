@@ -11,6 +11,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
@@ -43,6 +44,7 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
                     Map.entry(ServerReflectionGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(TablesGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(RouterLinkGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(ConfigStoreGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(ManagedTablesGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(ClusterGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(MaintenanceGrpc.SERVICE_NAME, Role.ROUTER),

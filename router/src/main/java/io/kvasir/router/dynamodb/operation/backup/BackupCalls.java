@@ -22,16 +22,22 @@ import java.util.function.BiFunction;
 record BackupCalls(Core core, Optional<Backups> backups) {
     static final Shape ARN = Shape.text().lengths(37, 1024);
 
+    @Override
+    public Optional<Backups> backups() {
+        return backups.filter(Backups::hasArchives);
+    }
+
     <T> T run(Call call, BiFunction<Backups, Caller, T> request) {
         return core.run(
                 call,
                 caller -> {
                     try {
                         return request.apply(
-                                backups.orElseThrow(() ->
-                                        new RequestFailedException(
-                                                ErrorCode.RECOVERY_UNAVAILABLE,
-                                                "No archive is configured; set `archives` on the routers")),
+                                backups()
+                                        .orElseThrow(() ->
+                                                new RequestFailedException(
+                                                        ErrorCode.RECOVERY_UNAVAILABLE,
+                                                        "No archive is configured; set `archives` on the routers")),
                                 caller);
                     } catch (RequestFailedException e) {
                         throw DynamoDbException.of(
@@ -65,7 +71,7 @@ record BackupCalls(Core core, Optional<Backups> backups) {
         String text = request.text("BackupArn", "");
         ChildArn arn = ChildArn.parse("backup", text);
         var describe = DescribeBackupRequest.newBuilder().setId(arn.id()).build();
-        if (backups.isPresent()) {
+        if (backups().isPresent()) {
             Backup backup = run(call, (facade, by) -> facade.describeBackup(describe, by));
             if (!backup.hasTable()) {
                 throw failed(backup);

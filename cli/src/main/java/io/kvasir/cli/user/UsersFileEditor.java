@@ -1,9 +1,9 @@
 package io.kvasir.cli.user;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.Users;
+import io.kvasir.access.user.UsersDocument;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
@@ -20,37 +20,17 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Consumer;
-import picocli.CommandLine.Option;
 
-/// The `--file` option, and atomic edits of that file.
-final class UsersFileOption {
-    @Option(
-            names = "--file",
-            required = true,
-            paramLabel = "FILE",
-            description = "The users file, which servers read through their setting `users`.")
-    private Path file;
+/// Atomic edits of a users file.
+record UsersFileEditor(Path file) {
 
     Users read() {
         return StrictJson.within("users file " + file, () -> Users.parse(UsersFile.read(file)));
     }
 
-    static InvalidArgumentException unknown(String user) {
-        return new InvalidArgumentException("there is no user '" + user + "'");
-    }
-
-    void editUser(String name, Consumer<ObjectNode> change) throws IOException {
-        edit(users -> {
-            if (!(users.get(name) instanceof ObjectNode user)) {
-                throw unknown(name);
-            }
-            change.accept(user);
-        });
-    }
-
     /// Replaces the file if the result is valid. The new content is written to a lock file, so that
     /// a concurrent edit cannot bring back a removed key.
-    void edit(Consumer<ObjectNode> changeOfUsers) throws IOException {
+    void edit(Consumer<ObjectNode> change) throws IOException {
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         Path lock = Path.of(target + ".lock");
         try {
@@ -69,7 +49,7 @@ final class UsersFileOption {
             String content =
                     StrictJson.within(
                             "users file " + file,
-                            () -> changed(exists ? UsersFile.read(target) : "", changeOfUsers));
+                            () -> changed(exists ? UsersFile.read(target) : "", change));
             Files.writeString(lock, content, StandardOpenOption.SYNC);
             if (exists) {
                 copyOwnership(target, lock);
@@ -84,12 +64,9 @@ final class UsersFileOption {
         }
     }
 
-    private static String changed(String before, Consumer<ObjectNode> changeOfUsers) {
-        JsonNode root = StrictJson.parse(before.isBlank() ? "{\"users\": {}}" : before);
-        if (!(root.get("users") instanceof ObjectNode users)) {
-            throw new InvalidArgumentException("users must be a JSON object");
-        }
-        changeOfUsers.accept(users);
+    private static String changed(String before, Consumer<ObjectNode> change) {
+        ObjectNode root = UsersDocument.parse(before);
+        change.accept(root);
         String after = root.toPrettyString() + "\n";
         if (after.getBytes(StandardCharsets.UTF_8).length > UsersFile.BYTES_MAX) {
             throw new InvalidArgumentException(

@@ -1,0 +1,30 @@
+package io.kvasir.cli.terminal;
+
+import io.kvasir.proto.v1.ServerProgress;
+import java.util.List;
+
+/// The report of which servers have the cluster's users or settings. It goes to standard error,
+/// because standard output may carry a new key.
+public final class Rollout {
+    private Rollout() {}
+
+    public static void print(Screen screen, List<ServerProgress> servers) {
+        List<ServerProgress> behind =
+                servers.stream().filter(each -> !each.getProblem().isEmpty()).toList();
+        if (!servers.isEmpty()) {
+            screen.err()
+                    .printf(
+                            "in force on %d of %d servers%n",
+                            servers.size() - behind.size(), servers.size());
+        }
+        for (ServerProgress each : behind) {
+            screen.warn(
+                    "%s %s (%s): %s"
+                            .formatted(
+                                    each.getRole(),
+                                    each.getId(),
+                                    each.getAddress(),
+                                    each.getProblem()));
+        }
+    }
+}

@@ -1,0 +1,410 @@
+package io.kvasir.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.kvasir.access.user.AccessKey;
+import io.kvasir.certificates.CertificateAuthority;
+import io.kvasir.certificates.IssuedCertificate;
+import io.kvasir.cli.Kvasir;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.client.PutItem;
+import io.kvasir.client.ThrottledException;
+import io.kvasir.launcher.Server;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.table.Capacity;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.router.app.Router;
+import io.kvasir.runtime.file.DirectoryContent;
+import io.kvasir.runtime.port.LoopbackPorts;
+import io.kvasir.runtime.settings.Settings;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests of the commands for users and settings, on a control plane, a node and two routers in this
+/// process. Only the router `a` has a local key.
+class ClusterConfigIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final AccessKey OWNER = AccessKey.generate();
+
+    @TempDir Path directory;
+    private final LoopbackPorts free = new LoopbackPorts(new SecureRandom());
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final SequencedMap<String, AutoCloseable> running = new LinkedHashMap<>();
+    private CertificateAuthority authority;
+    private IssuedCertificate member;
+    private IssuedCertificate router;
+
+    @BeforeEach
+    void startCluster() throws Exception {
+        authority = CertificateAuthority.create(directory.resolve("pki"));
+        member = authority.issue("member", "member", List.of("127.0.0.1"));
+        router = authority.issue("router", "router", List.of("127.0.0.1"));
+        Files.writeString(directory.resolve("owner"), OWNER.id() + " " + OWNER.secret());
+        Files.writeString(directory.resolve("key"), "ab".repeat(32));
+        start("cp", "node", "a", "b");
+    }
+
+    @AfterEach
+    void stopAll() throws Exception {
+        stop(running.sequencedKeySet().reversed().toArray(String[]::new));
+    }
+
+    private int port(String name) {
+        return ports.computeIfAbsent(name, _ -> free.next());
+    }
+
+    private void start(String... ids) throws IOException {
+        for (String id : ids) {
+            String peer = " control-planes=127.0.0.1:" + port("cp");
+            String stored = " data=@/" + id + " raft-port=" + port(id + "-raft");
+            running.put(
+                    id,
+                    switch (id) {
+                        case "cp" ->
+                                Server.CONTROL_PLANE.startWith(
+                                        settings(
+                                                id,
+                                                member,
+                                                "replication-factor=1 audit-file=@/cp.audit grpc-port="
+                                                        + port(id)
+                                                        + stored));
+                        case "node" ->
+                                Server.NODE.startWith(
+                                        settings(
+                                                id,
+                                                member,
+                                                "heartbeat=200ms storage-port="
+                                                        + port(id)
+                                                        + stored
+                                                        + peer));
+                        default ->
+                                Server.ROUTER.startWith(
+                                        settings(
+                                                id,
+                                                router,
+                                                "client-tls=require dynamodb-port=0 audit-file=@/audit map-cache=@/%s/map grpc-port=%d"
+                                                                .formatted(id, port(id))
+                                                        + peer
+                                                        + (id.equals("a")
+                                                                ? " dynamodb-credentials=@/owner"
+                                                                : "")));
+                    });
+        }
+    }
+
+    private Settings settings(String id, IssuedCertificate issued, String own) {
+        String all =
+                "id=%s http-port=%d cluster-config=true tls=require tls-certificate=%s tls-key=%s tls-authority=%s %s"
+                        .formatted(
+                                id,
+                                port(id + "-http"),
+                                issued.certificate(),
+                                issued.key(),
+                                issued.authority(),
+                                own);
+        return Settings.load(
+                Optional.empty(),
+                Map.of(),
+                ServerCommand.parsed(Stream.of(words(all)).map("--"::concat).toList()));
+    }
+
+    /// `@` stands for the directory.
+    private String[] words(String line) {
+        return line.replace("@", directory.toString()).split(" ", -1);
+    }
+
+    private void stop(String... ids) throws Exception {
+        for (String id : ids) {
+            running.remove(id).close();
+        }
+    }
+
+    private void lose(String... ids) throws Exception {
+        stop(ids);
+        for (String id : ids) {
+            DirectoryContent.delete(directory.resolve(id + ".old"));
+            Files.move(directory.resolve(id), directory.resolve(id + ".old"));
+        }
+    }
+
+    private String run(String line) throws Exception {
+        return run(0, line);
+    }
+
+    /// Runs the command with the local key, which only its environment can supply.
+    private String run(int status, String line) throws Exception {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                ProcessHandle.current().info().command().orElseThrow(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+UseSerialGC",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Kvasir.class.getName()));
+        command.addAll(List.of(words(line)));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "KVASIR_ENDPOINT",
+                                "127.0.0.1:" + port("a"),
+                                "KVASIR_ENDPOINT_AUTHORITY",
+                                authority.certificate().toString(),
+                                "KVASIR_ACCESS_KEY_ID",
+                                OWNER.id(),
+                                "KVASIR_SECRET_ACCESS_KEY",
+                                OWNER.secret()));
+        Process process = builder.start();
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as("%s: %s", line, text).isEqualTo(status);
+        return text;
+    }
+
+    private AccessKey key(String line) throws Exception {
+        List<String> pair =
+                run(line)
+                        .lines()
+                        .filter(each -> each.startsWith("AWS_"))
+                        .map(each -> each.substring(each.indexOf('=') + 1))
+                        .toList();
+        return new AccessKey(pair.getFirst(), pair.getLast());
+    }
+
+    private KvasirClient client(String at, AccessKey key) {
+        return KvasirClient.builder()
+                .endpoints(List.of("127.0.0.1:" + port(at)))
+                .tls(authority.certificate())
+                .credentials(key.id(), key.secret())
+                .timeout(TIMEOUT)
+                .build();
+    }
+
+    /// The outcome of a write through the router that takes no commands.
+    private String write(AccessKey key) {
+        try (KvasirClient client = client("b", key)) {
+            client.put(PutItem.into("Orders", Item.of("id", AttributeValue.of("1"))));
+            return "done";
+        } catch (KvasirException e) {
+            return e.code().name();
+        }
+    }
+
+    private void awaitWrite(AccessKey key, String outcome) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(write(key)).isEqualTo(outcome));
+    }
+
+    private int console(AccessKey key) throws Exception {
+        String pair =
+                Base64.getEncoder()
+                        .encodeToString(
+                                (key.id() + ":" + key.secret()).getBytes(StandardCharsets.UTF_8));
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(
+                            HttpRequest.newBuilder(
+                                            URI.create(
+                                                    "http://127.0.0.1:"
+                                                            + port("cp-http")
+                                                            + "/console/api/tables"))
+                                    .header("Authorization", "Basic " + pair)
+                                    .build(),
+                            HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
+        }
+    }
+
+    private void awaitAudit(String file, String... parts) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(Files.readAllLines(directory.resolve(file)))
+                                .anyMatch(line -> Stream.of(parts).allMatch(line::contains)));
+    }
+
+    @Test
+    void aUserWorksOnEveryRouterAndItsSecretStaysHidden() throws Exception {
+        run("table create Orders -p id");
+        AccessKey ann = key("user add ann --allow admin");
+
+        awaitWrite(ann, "done");
+        assertThat(List.of(console(ann), console(OWNER))).containsExactly(200, 401);
+        awaitAudit("audit", "kvasir:PutUsers", OWNER.id(), "users/ann", ann.id(), "done");
+        assertThat(run("user export")).contains(ann.id()).doesNotContain(ann.secret());
+        try (Stream<Path> files = Files.walk(directory)) {
+            assertThat(
+                            files.filter(file ->
+                                    !file.startsWith(directory.resolve("cp"))
+                                            && holds(file, ann.secret())))
+                    .isSubsetOf(
+                            directory.resolve("a/map.config"), directory.resolve("b/map.config"));
+        }
+        assertThat(Files.getPosixFilePermissions(directory.resolve("cp")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private static boolean holds(Path file, String text) {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
+        } catch (IOException directoryOrDeleted) {
+            return false;
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void importsAndConcurrentEditsLoseNothing() throws Exception {
+        run("table create Orders -p id");
+        Router first = (Router) running.get("a");
+        first.createFirstAdmin();
+        AccessKey ann = key("user add ann --allow read-write --file @/users.json");
+        assertThat(run("user import @/users.json")).contains("holds 2 users");
+        assertThat(run(2, "user import @/users.json")).contains("already has users/ann");
+        awaitWrite(ann, "done");
+
+        Files.writeString(
+                directory.resolve("export.json"),
+                run("user export").replace("dynamodb:PutItem", "dynamodb:GetItem"));
+        run("user import @/export.json --replace");
+        awaitWrite(ann, "PERMISSION_DENIED");
+        assertThat(run(2, "user import @/export.json --replace")).contains("export them again");
+
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var each :
+                    Stream.of("add bob", "add cy", "remove admin")
+                            .map(edit -> threads.submit(() -> run("user " + edit)))
+                            .toList()) {
+                each.get();
+            }
+        }
+        first.createFirstAdmin();
+        assertThat(run("user list")).contains("ann", "bob", "cy").doesNotContain("admin");
+    }
+
+    @Test
+    @Tag("soak")
+    void settingsApplyAtOnceOrNameTheServersToRestart() throws Exception {
+        run("table create Orders -p id");
+        assertThat(run(2, "setting set moves-max=0")).contains("moves-max");
+        assertThat(run(2, "setting set archives=b=s3://id:misplaced%40bucket"))
+                .contains("location");
+        assertThat(run(2, "setting set archives=b=file:@/archive?key-file=@/none"))
+                .contains("key file");
+        run(
+                "setting set archives=b=file:@/archive audit=writes strict-arns=true leader-leases=true");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(run("cluster health"))
+                                .contains(
+                                        "router a: strict-arns needs a restart",
+                                        "node: leader-leases needs a restart"));
+
+        run("item put Orders id=1");
+        awaitAudit("audit", "dynamodb:PutItem");
+        awaitAudit("audit", "kvasir:ChangeSettings", "leader-leases", "done");
+        assertThat(directory.resolve("audit")).content().doesNotContain("misplaced");
+        run("backup create Orders --name first");
+        run("table recovery Orders on");
+        assertThat(run(2, "setting reset archives")).contains("Orders");
+        assertThat(directory.resolve("archive/maps/config")).doesNotExist();
+
+        stop("a", "b", "node");
+        start("node", "a", "b");
+        await().atMost(TIMEOUT).until(() -> run("setting list").contains("4 of 4"));
+        run("backup restore first --to Copy");
+        run("setting reset audit");
+        assertThat(run("setting list --json")).contains("/archive").doesNotContain("writes");
+    }
+
+    @Test
+    @Tag("soak")
+    void controlPlanesEnforceCapacityWithoutARestart() throws Exception {
+        run("table create Orders -p id");
+        try (KvasirClient client =
+                KvasirClient.builder()
+                        .endpoints(List.of("127.0.0.1:" + port("a")))
+                        .tls(authority.certificate())
+                        .credentials(OWNER.id(), OWNER.secret())
+                        .timeout(Duration.ofSeconds(5))
+                        .build()) {
+            client.updateTable(
+                    "Orders",
+                    TableChange.builder().capacity(new Capacity.Provisioned(1, 1)).build());
+            PutItem large =
+                    PutItem.into(
+                            "Orders",
+                            Item.of("id", AttributeValue.of("1"))
+                                    .with("text", AttributeValue.of("x".repeat(300_000))));
+            client.put(large);
+            run("setting set enforce-capacity=all");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> client.put(large))
+                                    .isInstanceOf(ThrottledException.class));
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void usersSurviveTheLossOfTheControlPlaneAndOfTheCluster() throws Exception {
+        String archive = "file:@/archive?key-file=@/key";
+        run("table create Orders -p id");
+        AccessKey lost = key("user add ann --allow admin");
+        AccessKey ann = key("user rotate ann --replace");
+        run("setting set archives=b=" + archive);
+        awaitWrite(ann, "done");
+
+        lose("cp");
+        stop("b");
+        start("b");
+        assertThat(List.of(write(ann), write(lost))).containsExactly("done", "UNAUTHENTICATED");
+        start("cp");
+        run("cluster recover --apply --timeout 60");
+        awaitAudit("cp.audit", "RestoreConfig");
+        AccessKey bob = key("user add bob --allow read-write");
+        awaitWrite(bob, "done");
+        assertThat(write(ann)).isEqualTo("done");
+        assertThat(run("cluster restore-config --copy @/cp.old")).contains("[ann]", "archives");
+        assertThat(run(2, "cluster restore-config --copy @/b/map.config --apply"))
+                .contains("--replace");
+        await().atMost(TIMEOUT)
+                .until(() -> run("cluster restore-config --archive " + archive).contains("bob"));
+
+        lose("a", "b", "node", "cp");
+        start("cp", "node", "a", "b");
+        run("table create Orders -p id");
+        assertThat(write(bob)).isEqualTo("UNAUTHENTICATED");
+        run("cluster restore-config --apply --archive " + archive);
+        awaitWrite(bob, "done");
+        assertThat(run("setting list")).contains("key-file");
+    }
+}

@@ -1,0 +1,36 @@
+package io.kvasir.access.user;
+
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ConfigDocument;
+import io.kvasir.proto.internal.v1.DocumentState;
+
+/// The parsed users that a cluster holds. Unlike with a file, a version that this build cannot read
+/// denies everybody: it may have removed a key.
+public final class ClusterUsers {
+    /// The problem of a server whose setting `users` takes precedence.
+    public static final String USES_FILE = "uses its users file instead; remove its setting users";
+
+    private volatile Users current = Users.parse(UsersDocument.EMPTY);
+    private DocumentState state = DocumentState.getDefaultInstance();
+
+    /// Returns the same instance until the users change.
+    public Users current() {
+        return current;
+    }
+
+    /// Does nothing unless the document is newer.
+    public synchronized DocumentState update(ConfigDocument document) {
+        if (document.getVersion() > state.getVersion()) {
+            DocumentState.Builder next =
+                    DocumentState.newBuilder().setVersion(document.getVersion());
+            try {
+                current = Users.parse(document.getText()).succeeding(current);
+            } catch (InvalidArgumentException e) {
+                current = Users.parse(UsersDocument.EMPTY).succeeding(current);
+                next.setProblem("denies all users, because it cannot read them: " + e.getMessage());
+            }
+            state = next.build();
+        }
+        return state;
+    }
+}

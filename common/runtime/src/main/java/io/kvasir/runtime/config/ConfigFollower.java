@@ -1,0 +1,207 @@
+package io.kvasir.runtime.config;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.MethodDescriptor;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
+import io.kvasir.proto.internal.v1.ConfigState;
+import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
+import io.kvasir.proto.internal.v1.DocumentState;
+import io.kvasir.proto.internal.v1.FetchConfigRequest;
+import io.kvasir.proto.internal.v1.FetchConfigResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A loop that keeps a server's copy of the configuration up to date. The copy only moves forward,
+/// and only within one cluster.
+public final class ConfigFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /// A caller of the control planes' leader.
+    public interface Leader {
+        /// @throws RequestFailedException if the call fails
+        <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout);
+    }
+
+    private final ConfigFile file;
+    private final boolean withUsers;
+    private final Leader leader;
+    private Optional<ClusterConfig> stored = Optional.empty();
+    private volatile ClusterConfig current = ClusterConfig.getDefaultInstance();
+    private volatile ConfigState state = ConfigState.getDefaultInstance();
+    private boolean hasDiverged;
+    private boolean isFailing;
+    private @Nullable Thread thread;
+
+    private ConfigFollower(ConfigFile file, boolean withUsers, Leader leader) {
+        this.file = file;
+        this.withUsers = withUsers;
+        this.leader = leader;
+    }
+
+    /// Reads the copy, and tries to update it. Without a copy, it blocks until a leader responds.
+    ///
+    /// @throws IllegalStateException if the thread is interrupted
+    public static ConfigFollower open(ConfigFile file, boolean withUsers, Leader leader) {
+        ConfigFollower follower = new ConfigFollower(file, withUsers, leader);
+        try {
+            follower.stored = file.read();
+            follower.current = follower.stored.orElse(follower.current);
+        } catch (IOException e) {
+            LOG.warn("Ignoring the copy of the cluster's configuration: {}", e.toString());
+        }
+        try {
+            while (!follower.fetch() && follower.stored.isEmpty()) {
+                Thread.sleep(PERIOD);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for a control plane", e);
+        }
+        return follower;
+    }
+
+    public ClusterConfig current() {
+        return current;
+    }
+
+    /// What the server has applied and stored.
+    public ConfigState state() {
+        return state;
+    }
+
+    /// @param server applies the configuration; called before this returns, and then every second
+    public void start(Function<ClusterConfig, ConfigState> server) {
+        apply(server);
+        thread = Thread.ofVirtual().name("kvasir-config").start(() -> follow(server));
+    }
+
+    private void follow(Function<ClusterConfig, ConfigState> server) {
+        try {
+            while (true) {
+                Thread.sleep(PERIOD);
+                fetch();
+                apply(server);
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Stopped following the cluster's configuration");
+        }
+    }
+
+    /// Returns whether a leader responded.
+    boolean fetch() {
+        var request =
+                FetchConfigRequest.newBuilder()
+                        .setSettingsVersion(current.getSettings().getVersion());
+        if (withUsers) {
+            request.setUsersVersion(current.getUsers().getVersion());
+        }
+        try {
+            accept(leader.call(ConfigStoreGrpc.getFetchConfigMethod(), request.build(), TIMEOUT));
+            isFailing = false;
+        } catch (RuntimeException e) {
+            if (!isFailing && !Thread.currentThread().isInterrupted()) {
+                LOG.warn(
+                        "Cannot fetch the cluster's configuration, {}: {}",
+                        stored.isPresent() ? "so the copy stays in force" : "and waiting for it",
+                        e.getMessage());
+            }
+            isFailing = true;
+        }
+        return !isFailing;
+    }
+
+    private void accept(FetchConfigResponse response) {
+        ClusterConfig theirs = response.getConfig();
+        boolean isBlank =
+                current.getUsers().getVersion() == 0 && current.getSettings().getVersion() == 0;
+        if (!isBlank && theirs.getCluster() != current.getCluster()) {
+            hasDiverged = theirs.getCluster() != 0;
+            return;
+        }
+        current =
+                theirs.toBuilder()
+                        .setUsers(newer(current.getUsers(), theirs.getUsers()))
+                        .setSettings(newer(current.getSettings(), theirs.getSettings()))
+                        .build();
+        long ahead =
+                Math.max(
+                        ahead(current.getUsers(), theirs.getUsers()),
+                        ahead(current.getSettings(), theirs.getSettings()));
+        hasDiverged = ahead > 0 && ahead >= response.getRecoveredVersion();
+        if (ahead > 0 && !hasDiverged) {
+            var _ = leader.call(ConfigStoreGrpc.getRestoreConfigMethod(), current, TIMEOUT);
+        }
+    }
+
+    private static ConfigDocument newer(ConfigDocument own, ConfigDocument theirs) {
+        return theirs.getVersion() > own.getVersion() ? theirs : own;
+    }
+
+    /// Returns the version of a document that the leader lacks, or 0.
+    private static long ahead(ConfigDocument own, ConfigDocument theirs) {
+        return own.getVersion() > theirs.getVersion() ? own.getVersion() : 0;
+    }
+
+    /// Stores the copy last, so that a full disk does not keep a removed key valid.
+    void apply(Function<ClusterConfig, ConfigState> server) {
+        ConfigState.Builder next = server.apply(current).toBuilder();
+        String problem = store();
+        if (hasDiverged) {
+            problem =
+                    "its copy is from another cluster, or newer than the control plane's; to discard it, stop the server and delete "
+                            + file.path();
+        }
+        if (!problem.isEmpty()) {
+            next.getSettingsBuilder().setProblem(problem);
+            if (withUsers) {
+                next.getUsersBuilder().setProblem(problem);
+            }
+        }
+        log("users", state.getUsers(), next.getUsers());
+        log("settings", state.getSettings(), next.getSettings());
+        state = next.build();
+    }
+
+    private String store() {
+        try {
+            if (!stored.equals(Optional.of(current))) {
+                file.write(current);
+                stored = Optional.of(current);
+            }
+            return "";
+        } catch (IOException e) {
+            return "cannot store its copy: " + e;
+        }
+    }
+
+    private static void log(String document, DocumentState before, DocumentState now) {
+        if (now.equals(before)) {
+            return;
+        }
+        if (now.getProblem().isEmpty()) {
+            LOG.info("Applied version {} of the cluster's {}", now.getVersion(), document);
+        } else {
+            LOG.warn(
+                    "Version {} of the cluster's {}: {}",
+                    now.getVersion(),
+                    document,
+                    now.getProblem());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (thread != null) {
+            thread.interrupt();
+            Uninterruptibles.joinUninterruptibly(thread);
+        }
+    }
+}

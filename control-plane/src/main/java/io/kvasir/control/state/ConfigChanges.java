@@ -1,0 +1,74 @@
+package io.kvasir.control.state;
+
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ChangeConfigRequest;
+import io.kvasir.proto.internal.v1.ConfigDocument;
+import java.util.List;
+import java.util.Optional;
+
+/// The evaluation of changes to the users and shared settings.
+final class ConfigChanges {
+    private static final ConfigDocument UNCHANGED = ConfigDocument.getDefaultInstance();
+
+    private ConfigChanges() {}
+
+    static Evaluation change(ClusterState state, Command.ChangeConfig change) {
+        if (state.isRecoverable()) {
+            return Evaluator.rejected(
+                    ErrorCode.UNAVAILABLE, "the cluster has not formed yet, or is being recovered");
+        }
+        try {
+            state.requireLevel(Level.CLUSTER_CONFIG, "Users and settings in the cluster");
+        } catch (InvalidArgumentException e) {
+            return Evaluator.rejected(
+                    ErrorCode.PRECONDITION_FAILED, String.valueOf(e.getMessage()));
+        }
+        ChangeConfigRequest request = change.request();
+        HeldConfig held = state.config();
+        ConfigDocument next = request.hasUsers() ? request.getUsers() : request.getSettings();
+        long version = (request.hasUsers() ? held.users() : held.settings()).getVersion();
+        if (next.getVersion() != version) {
+            return Evaluator.rejected(
+                    ErrorCode.CONDITION_FAILED, "another change came first; repeat the command");
+        }
+        if (request.hasUsers()
+                && version == 0
+                && held.recoveredVersion() > 0
+                && !request.getDiscardCopies()) {
+            return Evaluator.rejected(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the recovered control plane has no users; start a router that has a copy, run `kvasir cluster restore-config`, or start over with `kvasir user import --replace`");
+        }
+        ConfigDocument written =
+                next.toBuilder()
+                        .setVersion(Math.max(version, state.version()) + 1)
+                        .setChangedAtMs(change.now().toEpochMilli())
+                        .build();
+        return request.hasUsers() ? put(written, UNCHANGED) : put(UNCHANGED, written);
+    }
+
+    static Evaluation restore(ClusterState state, Command.RestoreConfig restore) {
+        if (!state.id().equals(Optional.of(restore.cluster()))
+                || !state.level().has(Level.CLUSTER_CONFIG)) {
+            return Evaluator.rejected(
+                    ErrorCode.PRECONDITION_FAILED, "the copy belongs to another cluster or level");
+        }
+        HeldConfig held = state.config();
+        HeldConfig copy = restore.copy();
+        return put(
+                held.misses(held.users(), copy.users().getVersion()) ? copy.users() : UNCHANGED,
+                held.misses(held.settings(), copy.settings().getVersion())
+                        ? copy.settings()
+                        : UNCHANGED);
+    }
+
+    private static Evaluation put(ConfigDocument users, ConfigDocument settings) {
+        HeldConfig written = new HeldConfig(users, settings, 0);
+        return written.equals(HeldConfig.NONE)
+                ? Evaluation.unchanged(new Reply.Done())
+                : new Evaluation(
+                        List.of(new StateRecord.ConfigPut(written)), new Reply.OfConfig(written));
+    }
+}

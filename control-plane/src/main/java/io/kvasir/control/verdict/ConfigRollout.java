@@ -1,0 +1,129 @@
+package io.kvasir.control.verdict;
+
+import io.kvasir.control.state.HeldConfig;
+import io.kvasir.proto.internal.v1.ConfigState;
+import io.kvasir.proto.internal.v1.DocumentState;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.ServerInfo;
+import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.runtime.config.ClusterSetting;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The servers' progress with the users and settings that the cluster holds. A server counts as up
+/// to date only if it says so. Pure.
+public record ConfigRollout(List<CheckedServer> servers) {
+    /// The problem of a running server that is expected to catch up within seconds.
+    public static final String BEHIND = "has not confirmed the latest version";
+
+    private static final String UNREACHED =
+            "not reached; it keeps its earlier version until it reconnects";
+    private static final int NAMED_MAX = 4;
+
+    public List<ServerProgress> ofUsers(long version) {
+        return progress(Set.of("router", "control-plane"), ConfigState::getUsers, version);
+    }
+
+    /// Lists the servers that use one of these settings.
+    public List<ServerProgress> ofSettings(Predicate<String> keys, long version) {
+        Set<String> roles =
+                Stream.of(ClusterSetting.values())
+                        .filter(each -> keys.test(each.key()))
+                        .flatMap(each -> each.roles().stream())
+                        .collect(Collectors.toSet());
+        return progress(roles, ConfigState::getSettings, version);
+    }
+
+    private List<ServerProgress> progress(
+            Set<String> roles, Function<ConfigState, DocumentState> part, long version) {
+        Map<List<String>, ServerProgress> all = new LinkedHashMap<>();
+        // Later entries win: a restarted router may still have its silent former stream.
+        Stream.concat(
+                        sighted(),
+                        servers.stream()
+                                .sorted(Comparator.comparing(each -> each.server().getAlive())))
+                .filter(each -> roles.contains(each.server().getRole()))
+                .map(each ->
+                        ServerProgress.newBuilder()
+                                .setRole(each.server().getRole())
+                                .setId(each.server().getId())
+                                .setAddress(each.server().getGrpcAddress())
+                                .setProblem(
+                                        problem(
+                                                each,
+                                                part.apply(each.check().getConfig()),
+                                                version))
+                                .build())
+                .forEach(each ->
+                        all.put(List.of(each.getRole(), each.getId(), each.getAddress()), each));
+        return List.copyOf(all.values());
+    }
+
+    /// Includes routers whose streams have ended.
+    private Stream<CheckedServer> sighted() {
+        return RouterSightings.expected(
+                        servers.stream().flatMap(each -> each.check().getRoutersList().stream()))
+                .values()
+                .stream()
+                .map(each ->
+                        new CheckedServer(
+                                ServerInfo.newBuilder()
+                                        .setRole("router")
+                                        .setId(each.getId())
+                                        .setGrpcAddress(each.getAddress())
+                                        .build(),
+                                SelfCheck.getDefaultInstance()));
+    }
+
+    private static String problem(CheckedServer server, DocumentState state, long version) {
+        if (!server.server().getAlive()) {
+            return UNREACHED;
+        }
+        if (!server.check().hasConfig()) {
+            return "does not have the setting cluster-config";
+        }
+        return state.getVersion() < version ? BEHIND : state.getProblem();
+    }
+
+    /// Leaves servers that are down to other checks.
+    Optional<HealthProblem> problem(HeldConfig held) {
+        List<CheckedServer> following =
+                servers.stream().filter(each -> each.check().hasConfig()).toList();
+        long users = held.users().getVersion();
+        long settings = held.settings().getVersion();
+        List<String> found =
+                Stream.of(
+                                users == 0 ? List.<ServerProgress>of() : ofUsers(users),
+                                ofSettings(held.settings()::containsValues, settings),
+                                new ConfigRollout(following).ofSettings(_ -> true, settings))
+                        .flatMap(List::stream)
+                        .filter(each ->
+                                !each.getProblem().isEmpty()
+                                        && !each.getProblem().equals(UNREACHED))
+                        .map(each -> each.getRole() + " " + each.getId() + ": " + each.getProblem())
+                        .distinct()
+                        .toList();
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Warning.CONFIG_PENDING.problem(
+                                found.stream()
+                                        .limit(NAMED_MAX)
+                                        .collect(
+                                                Collectors.joining(
+                                                        "; ",
+                                                        "the cluster's users or settings are not in force everywhere: ",
+                                                        found.size() > NAMED_MAX
+                                                                ? "; and others"
+                                                                : ""))));
+    }
+}

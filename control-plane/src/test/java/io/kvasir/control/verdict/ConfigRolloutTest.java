@@ -1,0 +1,61 @@
+package io.kvasir.control.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.control.state.HeldConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
+import io.kvasir.proto.internal.v1.ConfigState;
+import io.kvasir.proto.internal.v1.DocumentState;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.v1.ServerInfo;
+import io.kvasir.proto.v1.ServerProgress;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ConfigRolloutTest {
+    private static CheckedServer server(
+            String role, String id, boolean alive, SelfCheck.Builder check) {
+        return new CheckedServer(
+                ServerInfo.newBuilder().setRole(role).setId(id).setAlive(alive).build(),
+                check.build());
+    }
+
+    private static SelfCheck.Builder at(long version) {
+        return SelfCheck.newBuilder()
+                .setConfig(
+                        ConfigState.newBuilder()
+                                .setUsers(DocumentState.newBuilder().setVersion(version)));
+    }
+
+    @Test
+    void namesEveryRouterThatMayStillAcceptARemovedKey() {
+        SelfCheck.Builder leader = at(5);
+        leader.addRoutersBuilder().setId("cut-off").setExpected(true);
+        leader.addRoutersBuilder().setId("restarted").setExpected(true);
+        leader.addRoutersBuilder().setId("stopped");
+        ConfigRollout rollout =
+                new ConfigRollout(
+                        List.of(
+                                server("control-plane", "cp", true, leader),
+                                server("node", "n", true, at(0)),
+                                server("router", "restarted", true, at(5)),
+                                server("router", "restarted", false, at(4)),
+                                server("router", "slow", true, at(4)),
+                                server("router", "older-build", true, SelfCheck.newBuilder())));
+
+        assertThat(rollout.ofUsers(5))
+                .hasSize(5)
+                .filteredOn(each -> !each.getProblem().isEmpty())
+                .extracting(ServerProgress::getId)
+                .containsExactlyInAnyOrder("cut-off", "slow", "older-build");
+        assertThat(rollout.problem(HeldConfig.NONE)).isEmpty();
+        HeldConfig held =
+                new HeldConfig(
+                        ConfigDocument.newBuilder().setVersion(5).build(),
+                        ConfigDocument.getDefaultInstance(),
+                        0);
+        assertThat(rollout.problem(held).orElseThrow().getReason())
+                .contains("slow", "older-build")
+                .doesNotContain("cut-off");
+    }
+}

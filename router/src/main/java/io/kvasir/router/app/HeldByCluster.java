@@ -1,0 +1,140 @@
+package io.kvasir.router.app;
+
+import io.kvasir.access.policy.Account;
+import io.kvasir.access.user.ClusterUsers;
+import io.kvasir.access.user.Users;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigState;
+import io.kvasir.proto.internal.v1.DocumentState;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.Principals;
+import io.kvasir.router.config.ArchivesCheck;
+import io.kvasir.router.config.ConfigEditor;
+import io.kvasir.routing.ControlPlaneCalls;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.runtime.config.AppliedSettings;
+import io.kvasir.runtime.config.ClusterSetting;
+import io.kvasir.runtime.config.ConfigFile;
+import io.kvasir.runtime.config.ConfigFollower;
+import io.kvasir.runtime.diagnostics.SlowRequests;
+import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.ServerTls;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A router's use of the users and settings that the cluster holds.
+final class HeldByCluster {
+    private static final Logger LOG = LoggerFactory.getLogger(HeldByCluster.class);
+
+    private final RouterConfig own;
+    private final AppliedSettings<RouterConfig> settings;
+    private final ConfigFollower follower;
+    private final ClusterUsers users = new ClusterUsers();
+
+    /// Blocks as [ConfigFollower#open] does.
+    HeldByCluster(RouterConfig own, ServerTls tls, Closing parts) {
+        this.own = own;
+        Path mapCache =
+                own.mapCache()
+                        .orElseThrow(() ->
+                                new SettingsException(
+                                        "cluster-config needs map-cache, beside which the router keeps its copy of the users"));
+        settings =
+                new AppliedSettings<>(
+                        "router",
+                        own.security().overridable().orElseThrow(),
+                        given -> parse(own, given));
+        var leader = parts.add(new ControlPlaneCalls(own.controlPlanes(), tls.credentials()));
+        follower = ConfigFollower.open(file(mapCache), true, leader::repeat);
+        var _ = settings.atStart(follower.current().getSettings());
+        var _ = updateUsers(follower.current());
+    }
+
+    static ConfigFile file(Path mapCache) {
+        return new ConfigFile(Path.of(mapCache + ".config"));
+    }
+
+    private static RouterConfig parse(RouterConfig own, Settings given) {
+        RouterConfig config = RouterConfig.from(given);
+        if (own.jobs().regions().isPresent()
+                && !config.dynamodb().region().equals(own.dynamodb().region())) {
+            throw new SettingsException(
+                    "dynamodb-region must stay "
+                            + own.dynamodb().region()
+                            + " on a router with the setting regions");
+        }
+        return config.withPorts(own.grpcPort(), own.httpPort(), own.dynamodbPort());
+    }
+
+    RouterConfig config() {
+        return settings.current();
+    }
+
+    /// A local key that a user has too is dropped, so that no change can keep a router from
+    /// starting.
+    Principals principals(Map<String, String> localKeys) {
+        Map<String, String> kept = new HashMap<>(localKeys);
+        if (kept.keySet().removeAll(users.current().secrets().keySet())) {
+            LOG.warn("Ignoring the keys of dynamodb-credentials that the cluster's users have too");
+        }
+        return new Principals(users::current, kept);
+    }
+
+    /// Applies the configuration now, and whenever it changes.
+    void follow(JobServices jobs, AccessControl access, SlowRequests slow, Closing parts) {
+        Consumer<RouterConfig> router =
+                changed -> {
+                    jobs.useArchives(changed.jobs().archives());
+                    access.setAuditLevel(changed.security().audit());
+                    slow.setThreshold(changed.slowRequest());
+                };
+        parts.add(follower)
+                .start(held ->
+                        ConfigState.newBuilder()
+                                .setUsers(updateUsers(held))
+                                .setSettings(settings.update(held.getSettings(), router))
+                                .build());
+        jobs.archiveConfig(follower::current);
+    }
+
+    private DocumentState updateUsers(ClusterConfig held) {
+        Users before = users.current();
+        DocumentState state = users.update(held.getUsers());
+        if (!before.equals(users.current())) {
+            DynamoDbConfig arns = config().dynamodb();
+            users.current()
+                    .warnings(new Account(arns.region(), arns.account()))
+                    .forEach(warning -> LOG.warn("The cluster's {}", warning));
+        }
+        return own.security().users().isPresent()
+                ? state.toBuilder().setProblem(ClusterUsers.USES_FILE).build()
+                : state;
+    }
+
+    /// Local keys are meant to differ between routers.
+    void check(SelfCheck.Builder check) {
+        settings.check(check.setConfig(follower.state()).removeSettings("dynamodb-credentials"));
+    }
+
+    ConfigEditor editor(RoutingCore core, Set<String> localKeys) {
+        return new ConfigEditor(
+                core.controlPlane(),
+                follower::current,
+                localKeys,
+                change -> {
+                    RouterConfig changed = settings.preview(change.getSetMap());
+                    String archives = ClusterSetting.ARCHIVES.key();
+                    if (change.containsSet(archives) || change.getResetList().contains(archives)) {
+                        ArchivesCheck.require(changed.jobs().archives(), core.map().tables());
+                    }
+                });
+    }
+}

@@ -1,0 +1,201 @@
+package io.kvasir.router.config;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Deadline;
+import io.kvasir.access.policy.AccessRequest;
+import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.ConditionKey;
+import io.kvasir.access.syntax.StrictJson;
+import io.kvasir.access.user.AccessKey;
+import io.kvasir.access.user.User;
+import io.kvasir.access.user.Users;
+import io.kvasir.access.user.UsersDocument;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.ChangeConfigRequest;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
+import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
+import io.kvasir.proto.internal.v1.FetchConfigRequest;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.ConfigChange;
+import io.kvasir.proto.v1.GetUsersResponse;
+import io.kvasir.proto.v1.ListSettingsRequest;
+import io.kvasir.proto.v1.ListSettingsResponse;
+import io.kvasir.proto.v1.PutUsersRequest;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.control.ControlPlaneClient;
+import io.kvasir.runtime.config.ClusterSetting;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The editor of the cluster's users and settings. It validates a change against the leader's
+/// current version, and replaces only that version. Methods block.
+///
+/// @param copy this router's own copy
+/// @param localKeys the ids in this router's `dynamodb-credentials`
+/// @param settingsCheck rejects a change that this router could not apply
+public record ConfigEditor(
+        ControlPlaneClient controlPlane,
+        Supplier<ClusterConfig> copy,
+        Set<String> localKeys,
+        Consumer<ChangeSettingsRequest> settingsCheck) {
+    /// A document must fit in one entry of the control plane's log.
+    static final int USERS_BYTES_MAX = 1_000_000;
+
+    public GetUsersResponse users(Deadline deadline) {
+        ConfigDocument stored = read(ClusterConfig::getUsers, deadline);
+        return GetUsersResponse.newBuilder()
+                .setVersion(stored.getVersion())
+                .setDocument(new UsersDocument(stored).redacted())
+                .build();
+    }
+
+    /// @param audit receives the difference, before it is committed
+    public ConfigChange putUsers(
+            PutUsersRequest request, Deadline deadline, Consumer<Map<String, ?>> audit) {
+        ConfigDocument stored = read(ClusterConfig::getUsers, deadline);
+        if (stored.getVersion() != request.getVersion()) {
+            throw new RequestFailedException(
+                    ErrorCode.CONDITION_FAILED, "the users have changed since they were read");
+        }
+        UsersDocument before = new UsersDocument(stored);
+        String text = before.restored(request.getDocument());
+        check(before.redacted(), text);
+        audit.accept(before.changesTo(text));
+        return change(
+                ChangeConfigRequest.newBuilder()
+                        .setUsers(stored.toBuilder().setText(text))
+                        .setDiscardCopies(request.getDiscardCopies()),
+                deadline);
+    }
+
+    void check(String before, String after) {
+        int bytes = after.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > USERS_BYTES_MAX) {
+            throw new InvalidArgumentException(
+                    "the users have %d bytes without white space; a cluster holds at most %d"
+                            .formatted(bytes, USERS_BYTES_MAX));
+        }
+        Users users = Users.parse(after);
+        for (String id : localKeys) {
+            if (users.byKey(id).isPresent()) {
+                throw new InvalidArgumentException(
+                        "the access key "
+                                + id
+                                + " is also in the router's dynamodb-credentials, where no policy binds it");
+            }
+        }
+        if (localKeys.isEmpty()
+                && !hasAdministrator(users)
+                && hasAdministrator(Users.parse(before))) {
+            throw new InvalidArgumentException(
+                    "nobody could change the users afterwards; first add another with --allow admin");
+        }
+    }
+
+    private static boolean hasAdministrator(Users users) {
+        AccessRequest request =
+                AccessRequest.builder(Account.DEFAULT, "kvasir:PutUsers", "*", Instant.now())
+                        .with(ConditionKey.SECURE_TRANSPORT, "true")
+                        .unknown(ConditionKey.SOURCE_IP, ConditionKey.REQUESTED_REGION)
+                        .build();
+        return Stream.concat(
+                        users.all().stream().filter(user -> !user.keyIds().isEmpty()),
+                        users.roles().all().stream()
+                                .map(role -> new User(role.identity("any", ""), List.of())))
+                .anyMatch(user -> user.decide(request, Optional.empty()).isAllowed());
+    }
+
+    /// Adds the user `admin`, unless the cluster has ever held users.
+    public void createFirstAdmin(Deadline deadline) {
+        ObjectNode file = UsersDocument.parse("");
+        ObjectNode admin = file.withObject("/users/admin");
+        admin.putArray("keys").add(AccessKey.generate().toJson());
+        admin.putObject("policies").set("admin", StrictJson.parse(User.ADMIN_POLICY));
+        try {
+            var _ =
+                    putUsers(
+                            PutUsersRequest.newBuilder().setDocument(file.toString()).build(),
+                            deadline,
+                            _ -> {});
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.CONDITION_FAILED) {
+                throw e;
+            }
+        }
+    }
+
+    public ListSettingsResponse settings(Deadline deadline) {
+        return DataPlane.await(
+                controlPlane.call(
+                        ConfigStoreGrpc.getDescribeSettingsMethod(),
+                        ListSettingsRequest.getDefaultInstance(),
+                        false,
+                        deadline));
+    }
+
+    /// @param audit receives the change once it is known to be valid, because an invalid location
+    ///   may hold a secret
+    public ConfigChange changeSettings(
+            ChangeSettingsRequest request, Deadline deadline, Consumer<Map<String, ?>> audit) {
+        request.getSetMap().forEach((key, value) -> ClusterSetting.named(key).check(value));
+        for (String key : request.getResetList()) {
+            if (request.containsSet(ClusterSetting.named(key).key())) {
+                throw new InvalidArgumentException("setting " + key + " is both set and reset");
+            }
+        }
+        settingsCheck.accept(request);
+        audit.accept(
+                Map.of("set", request.getSetMap(), "reset", List.copyOf(request.getResetList())));
+        while (true) {
+            ConfigDocument.Builder next =
+                    read(ClusterConfig::getSettings, deadline).toBuilder()
+                            .putAllValues(request.getSetMap());
+            request.getResetList().forEach(next::removeValues);
+            try {
+                return change(ChangeConfigRequest.newBuilder().setSettings(next), deadline);
+            } catch (RequestFailedException e) {
+                if (e.code() != ErrorCode.CONDITION_FAILED || deadline.isExpired()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private ConfigDocument read(Function<ClusterConfig, ConfigDocument> part, Deadline deadline) {
+        long own = part.apply(copy.get()).getVersion();
+        ConfigDocument stored =
+                part.apply(
+                        DataPlane.await(
+                                        controlPlane.call(
+                                                ConfigStoreGrpc.getFetchConfigMethod(),
+                                                FetchConfigRequest.newBuilder()
+                                                        .setUsersVersion(0)
+                                                        .build(),
+                                                false,
+                                                deadline))
+                                .getConfig());
+        if (stored.getVersion() < own) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE,
+                    "this router's copy of the configuration is newer than the control plane's; see `kvasir cluster health`");
+        }
+        return stored;
+    }
+
+    private ConfigChange change(ChangeConfigRequest.Builder request, Deadline deadline) {
+        return DataPlane.await(
+                controlPlane.call(
+                        ConfigStoreGrpc.getChangeConfigMethod(), request.build(), true, deadline));
+    }
+}

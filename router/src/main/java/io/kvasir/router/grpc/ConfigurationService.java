@@ -1,0 +1,55 @@
+package io.kvasir.router.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.v1.ConfigurationGrpc;
+import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
+import io.kvasir.router.config.ConfigEditor;
+import io.kvasir.routing.Caller;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The kvasir.v1.Configuration service.
+///
+/// @param editor empty if the router does not have `cluster-config`
+public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher dispatcher)
+        implements BindableService {
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(ConfigurationGrpc.getServiceDescriptor(), dispatcher)
+                .blocking(
+                        ConfigurationGrpc.getGetUsersMethod(),
+                        (_, caller) -> enabled().users(caller.deadline()))
+                .blocking(
+                        ConfigurationGrpc.getPutUsersMethod(),
+                        (request, caller) ->
+                                enabled().putUsers(request, caller.deadline(), audit(caller)))
+                .blocking(
+                        ConfigurationGrpc.getListSettingsMethod(),
+                        (_, caller) -> enabled().settings(caller.deadline()))
+                .blocking(
+                        ConfigurationGrpc.getChangeSettingsMethod(),
+                        (request, caller) ->
+                                enabled().changeSettings(request, caller.deadline(), audit(caller)))
+                .build();
+    }
+
+    private ConfigEditor enabled() {
+        return editor.orElseThrow(() ->
+                new RequestFailedException(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "this router takes its users and settings from files; edit those, as with `kvasir user --file`, or set cluster-config on all servers"));
+    }
+
+    /// Grants the call's action, and returns the receiver of what its audit line shows.
+    private static Consumer<Map<String, ?>> audit(Caller caller) {
+        RequestGuard guard = (RequestGuard) caller.guard();
+        guard.require(Permission.kvasir(caller.operation(), Resource.ACCOUNT));
+        return changes -> guard.auditParameters(() -> changes);
+    }
+}

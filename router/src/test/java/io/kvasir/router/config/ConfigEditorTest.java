@@ -1,0 +1,41 @@
+package io.kvasir.router.config;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvasir.access.user.User;
+import io.kvasir.access.user.UsersDocument;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ConfigEditorTest {
+    private static final String ADMIN =
+"""
+{"users": {"ann": {"keys": [{"id": "ann-1", "secret": "0123456789abcdef"}], "policies": {"p": %s}}}}
+"""
+                    .formatted(User.ADMIN_POLICY);
+
+    private static void check(String after, String... localKeys) {
+        new ConfigEditor(null, null, Set.of(localKeys), null).check(ADMIN, after);
+    }
+
+    @Test
+    void keepsTheLastAdministratorUnlessTheRouterHasALocalKey() {
+        assertThatThrownBy(() -> check(UsersDocument.EMPTY))
+                .hasMessageContaining("nobody could change the users");
+        check(UsersDocument.EMPTY, "owner");
+        check(ADMIN.replace("ann", "bob"));
+    }
+
+    @Test
+    void rejectsALocalKey() {
+        assertThatThrownBy(() -> check(ADMIN, "ann-1"))
+                .hasMessageContaining("dynamodb-credentials");
+    }
+
+    @Test
+    void rejectsUsersThatExceedALogEntry() {
+        assertThatThrownBy(() ->
+                        check(ADMIN.replace("ann-1", "a".repeat(ConfigEditor.USERS_BYTES_MAX))))
+                .hasMessageContaining("at most 1000000");
+    }
+}
