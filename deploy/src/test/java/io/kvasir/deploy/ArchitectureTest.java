@@ -105,6 +105,7 @@ class ArchitectureTest {
                 PROTO,
                 MODEL),
         CHAOS(
+                ACCESS,
                 JOBS,
                 ARCHIVE,
                 CERTIFICATES,

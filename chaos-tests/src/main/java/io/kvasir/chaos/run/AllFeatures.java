@@ -38,7 +38,7 @@ final class AllFeatures implements AutoCloseable {
     static final List<String> NAMES =
             List.of(
                     "TLS",
-                    "users",
+                    "users held by the cluster",
                     "IAM and resource policies",
                     "temporary credentials",
                     "audit log",
@@ -63,10 +63,6 @@ final class AllFeatures implements AutoCloseable {
     private static final String USERS =
             """
             {"users": {
-              "verify": {
-                "keys": [{"id": "verify", "secret": "ADMIN_SECRET"}],
-                "policies": {"all": {"Statement": {"Effect": "Allow", "Action": "*",
-                  "Resource": ["*", "arn:aws:dynamodb:*:*:table/kvasir.*"]}}}},
               "tenant": {
                 "keys": [{"id": "tenant", "secret": "TENANT_SECRET"}],
                 "policies": {"own": {"Statement": {"Effect": "Allow", "Action": "dynamodb:*",
@@ -92,12 +88,9 @@ final class AllFeatures implements AutoCloseable {
         this.cluster = cluster;
         Path directory = Files.createTempDirectory(work.toAbsolutePath(), "secrets");
         requireTls(clients, directory);
-        Path users =
+        Path localKey =
                 Files.writeString(
-                        directory.resolve("users.json"),
-                        USERS.replace("ADMIN_SECRET", admin.secret())
-                                .replace("TENANT_SECRET", tenant.secret())
-                                .replace("SESSION_KEY", secret()));
+                        directory.resolve("local-key"), admin.accessKeyId() + " " + admin.secret());
         clients.authenticate(admin);
         bucket = serveArchive(directory);
         traces = new HttpEndpoint(host(), this::collectTraces);
@@ -105,11 +98,12 @@ final class AllFeatures implements AutoCloseable {
         cluster.nodes().forEach(node -> node.change("scrub-period", "15s"));
         shrinkCaches(cluster.nodes().getFirst());
         for (ServerProcess controlPlane : cluster.controlPlanes()) {
-            controlPlane.change("users", users);
+            controlPlane.change("cluster-config", "true");
             controlPlane.change("enforce-capacity", "all");
         }
         for (ServerProcess router : cluster.routers()) {
-            router.change("users", users);
+            router.change("cluster-config", "true");
+            router.change("dynamodb-credentials", localKey);
             router.change("audit", "all");
             router.change("audit-file", auditFile(router));
             router.change("tracing-endpoint", traces.url());
@@ -191,6 +185,11 @@ final class AllFeatures implements AutoCloseable {
     /// `guest`, which may access only those with the key `foreign`.
     Credentials tenant() {
         return tenant;
+    }
+
+    /// The users file with that user and role.
+    String users() {
+        return USERS.replace("TENANT_SECRET", tenant.secret()).replace("SESSION_KEY", secret());
     }
 
     /// Scrapes the metrics of one server after the other, so that gauges meet closing replicas.

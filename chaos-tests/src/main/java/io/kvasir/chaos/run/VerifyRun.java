@@ -127,6 +127,7 @@ public final class VerifyRun {
                 initialLevel = watch.level();
             }
             workload.prepare(initialLevel);
+            features.ifPresent(all -> workload.prepareUsers(all.users()));
             features.ifPresent(all ->
                     workload.prepareAllFeatures(
                             all.tenant(), all::scrapeNext, all.host(), all.archive()));

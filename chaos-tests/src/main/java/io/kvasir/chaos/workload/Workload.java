@@ -195,6 +195,19 @@ public final class Workload implements AutoCloseable {
         dataSet.load();
     }
 
+    /// Gives the cluster these users, and adds the client that replaces keys. Needs
+    /// `cluster-config`.
+    public void prepareUsers(String file) {
+        List<DynamoDbCaller> routers =
+                dynamoDbEndpoints.stream()
+                        .map(each -> new DynamoDbCaller(List.of(each), connections, TIMEOUT))
+                        .toList();
+        callers.addAll(routers);
+        var rotation = new KeyRotationClient(client.get().admin(), endpoints, routers, recorder);
+        rotation.open(file);
+        optionalSteps.add(rotation);
+    }
+
     /// Adds the clients of policies, queues, consumer groups, triggers, exports, bulk jobs and
     /// monitoring. Called after [#prepare].
     public void prepareAllFeatures(
