@@ -31,8 +31,11 @@ tls:
   # A secret whose `ca.crt` has the authorities that all pods trust. Defaults to the routers' secret.
   authoritySecret: ""
 
+# Lets the cluster hold users, roles and shared settings; see docs/CLUSTER-CONFIG.md. Needs `tls.mode: require`.
+clusterConfig: false
+
 users:
-  # A secret whose key `users.json` is the users file. Without it, every caller may do everything.
+  # A secret whose key `users.json` is the users file. Without it or `clusterConfig`, every caller may do everything.
   secret: ""
   # Lets routers read the API server's signing keys, for roles that trust service accounts: mounts `token` and `ca.crt` in /run/kvasir/users.
   kubernetesIssuer: false
@@ -179,7 +182,7 @@ networkPolicy:
   clients: []
   monitoring: []
 
-# Permits an upgrade that turns authentication off, by dropping `users.secret` or `routers.credentialsSecret`.
+# Permits an upgrade that turns authentication off, by dropping `users.secret`, `clusterConfig` or `routers.credentialsSecret`.
 allowRemovingAuthentication: false
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires

@@ -46,7 +46,7 @@ groups:
           summary: "A router has crashed, or is cut off from the control planes."
           runbook_url: docs/MONITORING.md#kvasirrouterdown
       - alert: KvasirServersDiffer
-        expr: max by (job, namespace, code) (kvasir_cluster_warnings{job=~".*kvasir.*", code=~"users-differ|settings-differ"}) > 0
+        expr: max by (job, namespace, code) (kvasir_cluster_warnings{job=~".*kvasir.*", code=~"users-differ|settings-differ|config-pending"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

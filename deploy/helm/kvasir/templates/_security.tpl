@@ -6,6 +6,7 @@ that did not have them, and YAML reads an unquoted `off` as false.
 {{- $tls := .Values.tls | default dict }}
 {{- $users := .Values.users | default dict }}
 {{- $all := dict "mode" ($tls.mode | default "off") "users" $users.secret "command" $users.commandSecret }}
+{{- $_ := set $all "authenticates" (or $all.users .Values.clusterConfig) }}
 {{- range list "clientMode" "httpMode" }}
   {{- $_ := set $all . (get $tls . | toString | replace "false" "off" | default (replace "prefer" "accept" $all.mode)) }}
 {{- end }}
@@ -36,6 +37,7 @@ directories, because Kubernetes does not update a `subPath`.
 {{- $certificate := get $security $role }}
 {{- $callsWithTls := and (ne $role "member") (ne $security.clientMode "off") }}
 {{- $users := and (has $part.part (list "control-plane" "router")) $security.users }}
+{{- $issuer := and (eq $part.part "router") $security.authenticates ($part.root.Values.users | default dict).kubernetesIssuer }}
 
 {{- if eq (last .) "args" }}
   {{- if $certificate }}
@@ -50,6 +52,12 @@ directories, because Kubernetes does not update a `subPath`.
   {{- end }}
   {{- if $users }}
 - --users=/run/kvasir/users/users.json
+  {{- end }}
+  {{- if $part.root.Values.clusterConfig }}
+    {{- if ne $security.mode "require" }}
+      {{- fail "clusterConfig needs tls.mode=require, because servers exchange the users' secrets" }}
+    {{- end }}
+- --cluster-config=true
   {{- end }}
 
 {{- else if eq (last .) "env" }}
@@ -69,7 +77,7 @@ directories, because Kubernetes does not update a `subPath`.
   {{- if or $certificate $callsWithTls }}
 - {name: tls, mountPath: /run/kvasir/tls, readOnly: true}
   {{- end }}
-  {{- if $users }}
+  {{- if or $users $issuer }}
 - {name: users, mountPath: /run/kvasir/users, readOnly: true}
   {{- end }}
 
@@ -84,13 +92,15 @@ directories, because Kubernetes does not update a `subPath`.
       - secret: {name: {{ quote . }}, items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]}
     {{- end }}
   {{- end }}
-  {{- with $users }}
+  {{- if or $users $issuer }}
 - name: users
   projected:
     defaultMode: 0440
     sources:
+    {{- with $users }}
       - secret: {name: {{ quote . }}, items: [{key: users.json, path: users.json}]}
-    {{- if and (eq $part.part "router") $part.root.Values.users.kubernetesIssuer }}
+    {{- end }}
+    {{- if $issuer }}
       - serviceAccountToken: {path: token}
       - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
     {{- end }}

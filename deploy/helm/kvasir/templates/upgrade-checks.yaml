@@ -60,12 +60,14 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
 {{- end }}
 
 {{- /* An upgrade without the previous values resets them. */}}
-{{- if not (or (include "kvasir.security" . | fromJson).users .Values.allowRemovingAuthentication) }}
+{{- if not (or (include "kvasir.security" . | fromJson).authenticates .Values.allowRemovingAuthentication) }}
   {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}
     {{- range (first .spec.template.spec.containers).args }}
       {{- $dropped := "" }}
       {{- if hasPrefix "--users=" . }}
         {{- $dropped = "users.secret" }}
+      {{- else if eq "--cluster-config=true" . }}
+        {{- $dropped = "clusterConfig" }}
       {{- else if and (hasPrefix "--dynamodb-credentials=" .) (not $.Values.routers.credentialsSecret) }}
         {{- $dropped = "routers.credentialsSecret" }}
       {{- end }}
@@ -109,7 +111,7 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
     {{- fail (printf "nodes.replicas cannot go from %d to %d yet: that terminates %s, which may hold data. %s." $nodes $replicas (join ", " $undrained) (printf $steps $kvasir $replicas (join "," $removed))) }}
   {{- end }}
   {{- $security := include "kvasir.security" . | fromJson }}
-  {{- if and $security.users (not $security.command) }}
+  {{- if and $security.authenticates (not $security.command) }}
     {{- fail "Draining nodes needs an administrator's credentials: set users.commandSecret." }}
   {{- end }}
   {{- $commands := list }}

@@ -51,7 +51,7 @@ class ChartTest {
     private static final Pattern GIVEN =
             Pattern.compile(
                     "id|host|bind|data|peers|control-planes|dynamodb-credentials|[a-z]+-port"
-                            + "|archives|regions"
+                            + "|archives|regions|cluster-config"
                             + "|users|audit-file|(client-|http-)?tls(-certificate|-key|-authority)?");
 
     private static final Pattern HOST =
@@ -91,6 +91,27 @@ class ChartTest {
             assertThat(SERVERS.get(server).apply(settings)).isNotNull();
             settings.rejectUnknown();
         }
+    }
+
+    @Test
+    void clusterConfigReachesEveryServerAndNeedsTls(@TempDir Path work) throws IOException {
+        String values =
+                "{clusterConfig: true, users: {kubernetesIssuer: true}, tls: {mode: require, certManager: {enabled: true}}}";
+        Path file = Files.writeString(work.resolve("values.yaml"), values);
+        List<String> pods =
+                chart.objects(file).stream()
+                        .filter(each ->
+                                each.path("kind").asText().matches("StatefulSet|Deployment"))
+                        .map(JsonNode::toString)
+                        .toList();
+
+        assertThat(pods)
+                .hasSize(3)
+                .allMatch(pod ->
+                        pod.contains("--cluster-config=true") && !pod.contains("users.json"));
+        assertThat(pods).filteredOn(pod -> pod.contains("serviceAccountToken")).hasSize(1);
+        Files.writeString(file, values.replace("require", "prefer"));
+        assertThatThrownBy(() -> chart.objects(file)).hasMessageContaining("tls.mode=require");
     }
 
     @Test
