@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>kvasir-certificates</artifactId>
-  <description>A certificate authority for the command and for tests. Not on the servers' class path.</description>
+  <description>A certificate authority for the command, `kvasir start` and tests. Not on the separate servers' class path.</description>
 
   <dependencies>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

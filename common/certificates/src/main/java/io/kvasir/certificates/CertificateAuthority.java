@@ -53,7 +53,7 @@ public final class CertificateAuthority {
     public static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
     /// Certificates are backdated, so that a machine whose clock is behind accepts them.
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
+    static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
 
     private static final String CERTIFICATE_FILE = "ca.crt";
     private static final String KEY_FILE = "ca.key";
@@ -90,31 +90,32 @@ public final class CertificateAuthority {
                                 + " already exists; create a new authority in another directory");
             }
         }
-        // Verifiers look issuers up by name, and trust two authorities during a rotation.
-        X500Name name =
-                new X500Name("CN=Kvasir CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         Instant now = Instant.now();
         return unchecked(() -> {
             KeyPair keys = newKeys();
-            X509v3CertificateBuilder builder =
-                    builder(
-                                    name,
-                                    name,
-                                    keys.getPublic(),
-                                    now.minus(CLOCK_SKEW_MAX),
-                                    now.plus(validity))
-                            .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
-                            .addExtension(
-                                    Extension.keyUsage,
-                                    true,
-                                    new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-            X509CertificateHolder signed = sign(builder, keys.getPrivate());
+            X509CertificateHolder signed =
+                    selfSigned(keys, now.minus(CLOCK_SKEW_MAX), now.plus(validity));
             Files.createDirectories(directory);
             // Exclusive creation lets only one of two concurrent calls continue.
             PemFiles.write(Files.createFile(directory.resolve(KEY_FILE)), keys.getPrivate());
             PemFiles.write(directory.resolve(CERTIFICATE_FILE), signed);
             return new CertificateAuthority(directory, signed, keys.getPrivate());
         });
+    }
+
+    static X509CertificateHolder selfSigned(KeyPair keys, Instant notBefore, Instant notAfter)
+            throws GeneralSecurityException, IOException, OperatorCreationException {
+        // Verifiers look issuers up by name, and trust two authorities during a rotation.
+        X500Name name =
+                new X500Name("CN=Kvasir CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+        return sign(
+                builder(name, name, keys.getPublic(), notBefore, notAfter)
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+                        .addExtension(
+                                Extension.keyUsage,
+                                true,
+                                new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
+                keys.getPrivate());
     }
 
     /// Opens an authority. If `ca.crt` has several certificates, uses the one that matches
@@ -173,14 +174,7 @@ public final class CertificateAuthority {
     public IssuedCertificate issue(
             String name, String role, List<String> hosts, Instant notBefore, Instant notAfter) {
         requireIssuable(name, notAfter);
-        GeneralName[] names =
-                hosts.stream()
-                        .distinct()
-                        .map(CertificateAuthority::host)
-                        .toArray(GeneralName[]::new);
-        X500Name subject =
-                new X500NameBuilder().addRDN(BCStyle.OU, role).addRDN(BCStyle.CN, name).build();
-        KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+
         IssuedCertificate files =
                 new IssuedCertificate(
                         directory.resolve(name + ".crt"),
@@ -188,40 +182,62 @@ public final class CertificateAuthority {
                         certificate());
         return unchecked(() -> {
             KeyPair keys = newKeys();
-            X509v3CertificateBuilder builder =
-                    builder(
-                                    certificate.getSubject(),
-                                    subject,
+            X509CertificateHolder signed =
+                    sign(
+                            leaf(
+                                    certificate,
+                                    subject(name, role),
+                                    hosts,
                                     keys.getPublic(),
                                     notBefore,
-                                    notAfter)
-                            .addExtension(
-                                    Extension.basicConstraints, true, new BasicConstraints(false))
-                            .addExtension(
-                                    Extension.keyUsage,
-                                    true,
-                                    new KeyUsage(KeyUsage.digitalSignature))
-                            .addExtension(
-                                    Extension.extendedKeyUsage,
-                                    false,
-                                    new ExtendedKeyUsage(purposes));
-            SubjectKeyIdentifier issuer =
-                    SubjectKeyIdentifier.fromExtensions(certificate.getExtensions());
-            if (issuer != null) {
-                builder.addExtension(
-                        Extension.authorityKeyIdentifier,
-                        false,
-                        new AuthorityKeyIdentifier(issuer.getKeyIdentifier()));
-            }
-            if (names.length > 0) {
-                builder.addExtension(
-                        Extension.subjectAlternativeName, false, new GeneralNames(names));
-            }
-            X509CertificateHolder signed = sign(builder, key);
+                                    notAfter),
+                            key);
             PemFiles.write(files.key(), keys.getPrivate());
             PemFiles.write(files.certificate(), signed);
             return files;
         });
+    }
+
+    static X500Name subject(String name, String role) {
+        return new X500NameBuilder().addRDN(BCStyle.OU, role).addRDN(BCStyle.CN, name).build();
+    }
+
+    static GeneralNames names(List<String> hosts) {
+        return new GeneralNames(
+                hosts.stream()
+                        .distinct()
+                        .map(CertificateAuthority::host)
+                        .toArray(GeneralName[]::new));
+    }
+
+    static X509v3CertificateBuilder leaf(
+            X509CertificateHolder authority,
+            X500Name subject,
+            List<String> hosts,
+            PublicKey key,
+            Instant notBefore,
+            Instant notAfter)
+            throws GeneralSecurityException, IOException {
+        KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+        X509v3CertificateBuilder builder =
+                builder(authority.getSubject(), subject, key, notBefore, notAfter)
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                        .addExtension(
+                                Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                        .addExtension(
+                                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+        SubjectKeyIdentifier issuer =
+                SubjectKeyIdentifier.fromExtensions(authority.getExtensions());
+        if (issuer != null) {
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    new AuthorityKeyIdentifier(issuer.getKeyIdentifier()));
+        }
+        if (!hosts.isEmpty()) {
+            builder.addExtension(Extension.subjectAlternativeName, false, names(hosts));
+        }
+        return builder;
     }
 
     private void requireIssuable(String name, Instant notAfter) {
@@ -255,7 +271,7 @@ public final class CertificateAuthority {
         return new GeneralName(GeneralName.dNSName, host);
     }
 
-    private static KeyPair newKeys() throws GeneralSecurityException {
+    static KeyPair newKeys() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
         return generator.generateKeyPair();
@@ -273,7 +289,7 @@ public final class CertificateAuthority {
                         new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
     }
 
-    private static X509CertificateHolder sign(X509v3CertificateBuilder builder, PrivateKey key)
+    static X509CertificateHolder sign(X509v3CertificateBuilder builder, PrivateKey key)
             throws OperatorCreationException {
         return builder.build(new JcaContentSignerBuilder(signatureAlgorithm(key)).build(key));
     }
@@ -304,11 +320,11 @@ public final class CertificateAuthority {
         }
     }
 
-    private interface Step<T> {
+    interface Step<T> {
         T run() throws IOException, GeneralSecurityException, OperatorCreationException;
     }
 
-    private static <T> T unchecked(Step<T> step) {
+    static <T> T unchecked(Step<T> step) {
         try {
             return step.run();
         } catch (IOException e) {

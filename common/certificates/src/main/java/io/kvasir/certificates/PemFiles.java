@@ -62,15 +62,19 @@ final class PemFiles {
         write(file, new PemObject("PRIVATE KEY", key.getEncoded()), "rw-------");
     }
 
-    private static void write(Path file, PemObject content, String mode) throws IOException {
+    static String text(PemObject content) throws IOException {
         StringWriter text = new StringWriter();
         try (PemWriter writer = new PemWriter(text)) {
             writer.writeObject(content);
         }
+        return text.toString();
+    }
+
+    private static void write(Path file, PemObject content, String mode) throws IOException {
         // A temporary file is private from the start.
         Path part = Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".", ".part");
         try {
-            Files.writeString(part, text.toString());
+            Files.writeString(part, text(content));
             Files.setPosixFilePermissions(part, PosixFilePermissions.fromString(mode));
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
