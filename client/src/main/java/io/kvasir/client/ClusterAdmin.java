@@ -58,6 +58,11 @@ public final class ClusterAdmin {
         this.calls = calls;
     }
 
+    /// Returns the API for the machines of `kvasir start`.
+    public MachineAdmin machines() {
+        return new MachineAdmin(calls);
+    }
+
     /// Describes the nodes, partitions, tables and control plane members.
     public DescribeClusterResponse describe() {
         return calls.call(

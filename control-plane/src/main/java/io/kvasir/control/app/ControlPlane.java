@@ -13,10 +13,12 @@ import io.kvasir.control.console.Documents;
 import io.kvasir.control.console.HistoryRecorder;
 import io.kvasir.control.console.RouterLinks;
 import io.kvasir.control.log.ControlStateMachine;
+import io.kvasir.control.machine.Signer;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.ConfigService;
 import io.kvasir.control.service.LeaderGate;
+import io.kvasir.control.service.MachinesService;
 import io.kvasir.control.service.MaintenanceService;
 import io.kvasir.control.service.MemberAddresses;
 import io.kvasir.control.service.Servers;
@@ -37,10 +39,10 @@ import io.kvasir.replication.ratis.RatisReplicationServer;
 import io.kvasir.replication.ratis.StoredMembers;
 import io.kvasir.replication.ratis.transport.PeerTls;
 import io.kvasir.runtime.diagnostics.InspectionService;
-import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
+import io.kvasir.runtime.http.ServerHost;
 import io.kvasir.runtime.lifecycle.CarrierWatchdog;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
@@ -78,7 +80,7 @@ public final class ControlPlane implements AutoCloseable {
     private final Parts parts;
     private final Closing closing;
     private final RpcServer rpc;
-    private final AdminServer admin;
+    private final ServerHost.HttpPort admin;
 
     /// The components behind the services.
     private record Parts(
@@ -105,7 +107,7 @@ public final class ControlPlane implements AutoCloseable {
         }
     }
 
-    private ControlPlane(Parts parts, Closing closing, RpcServer rpc, AdminServer admin) {
+    private ControlPlane(Parts parts, Closing closing, RpcServer rpc, ServerHost.HttpPort admin) {
         this.parts = parts;
         this.closing = closing;
         this.rpc = rpc;
@@ -119,17 +121,25 @@ public final class ControlPlane implements AutoCloseable {
     ///
     /// @throws IOException if a port cannot be bound or the data directory cannot be used
     public static ControlPlane start(ControlPlaneConfig config) throws IOException {
+        return start(config, ServerHost.SEPARATE, Optional.empty());
+    }
+
+    /// @param signer present if the cluster manages its machines
+    public static ControlPlane start(
+            ControlPlaneConfig config, ServerHost host, Optional<Signer> signer)
+            throws IOException {
         CarrierWatchdog.start();
         Closing closing = new Closing();
         try {
-            return serve(open(config, closing), closing);
+            return serve(open(config, host, closing), host, signer, closing);
         } catch (IOException | RuntimeException e) {
             closing.close();
             throw e;
         }
     }
 
-    private static Parts open(ControlPlaneConfig config, Closing closing) throws IOException {
+    private static Parts open(ControlPlaneConfig config, ServerHost host, Closing closing)
+            throws IOException {
         ReplicaId self =
                 new ReplicaId(
                         new NodeId(config.id()),
@@ -137,7 +147,13 @@ public final class ControlPlane implements AutoCloseable {
         requireOwnData(config, self);
         PrometheusMeterRegistry meters = Metrics.registry("control-plane", config.id());
         ServerTls tls =
-                closing.add(ServerTls.start(config.tls(), Role.MEMBER, config.host(), meters));
+                closing.add(
+                        ServerTls.start(
+                                config.tls(),
+                                Role.MEMBER,
+                                config.host(),
+                                meters,
+                                host.memberTls()));
         PeerDirectory peers = new PeerDirectory(config.id(), config.peers());
         PeerClient client = closing.add(new PeerClient(peers, tls.credentials()));
         ControlStateMachine stateMachine =
@@ -219,11 +235,12 @@ public final class ControlPlane implements AutoCloseable {
                 .map(material ->
                         new PeerTls(
                                 material.keyManager(),
-                                material.trustManager(Role.MEMBER),
+                                tls.memberTrust(),
                                 tls.mode().dialsTls(),
                                 tls.mode() == TlsMode.REQUIRE,
                                 tls.raft()::addPlain,
-                                tls.raft()::rejected));
+                                tls.raft()::rejected,
+                                tls::track));
     }
 
     private static Path raftDirectory(ControlPlaneConfig config) {
@@ -238,7 +255,8 @@ public final class ControlPlane implements AutoCloseable {
                 .findFirst();
     }
 
-    private static ControlPlane serve(Parts parts, Closing closing) {
+    private static ControlPlane serve(
+            Parts parts, ServerHost process, Optional<Signer> signer, Closing closing) {
         ControlPlaneConfig config = parts.config();
         addChecks(parts);
         ControlCore core =
@@ -258,11 +276,12 @@ public final class ControlPlane implements AutoCloseable {
         Reconciler reconciler = closing.add(core.reconciler);
         Console console = console(parts, reconciler, closing);
         PeersService peersService = peersService(parts, console);
-        Consumer<Roster> polled = roster -> publish(parts, roster);
+        Consumer<Roster> polled = roster -> publish(parts, roster, signer.isPresent());
         VoterChanges membership =
                 new VoterChanges(
                         parts.log(), parts.client(), peersService, parts.cluster(), polled);
         List<BindableService> services = services(parts, core, peersService, membership);
+        services.addAll(machines(parts, core, membership, signer, closing));
         RpcServer rpc =
                 closing.add(
                         RpcServer.start(
@@ -279,13 +298,35 @@ public final class ControlPlane implements AutoCloseable {
             setAddresses(parts.addresses(), List.of(sole));
         }
         bindMetrics(parts, reconciler);
-        AdminServer admin = admin(parts, console, closing);
+        ServerHost.HttpPort admin = admin(parts, process, console, closing);
         closing.add(core.publisher);
         closing.add(parts.routers());
         form(parts, peersService, closing);
         closing.add(membership).start();
         rpc.setServing(true);
         return new ControlPlane(parts, closing, rpc, admin);
+    }
+
+    private static List<BindableService> machines(
+            Parts parts,
+            ControlCore core,
+            VoterChanges voters,
+            Optional<Signer> signer,
+            Closing closing) {
+        FleetLoop loop =
+                new FleetLoop(
+                        parts.cluster(),
+                        core.commands,
+                        voters,
+                        () -> core.reconciler.limits().elastic().repairAfter());
+        if (signer.isPresent()) {
+            parts.addresses().advertise();
+            parts.servers().recordMembership(() -> loop.fleet().problems());
+            closing.add(loop).start();
+        }
+        MachinesService service =
+                new MachinesService(loop::fleet, parts.gate(), core.commands, signer);
+        return List.of(service, service.enrollment());
     }
 
     private static void addChecks(Parts parts) {
@@ -328,17 +369,20 @@ public final class ControlPlane implements AutoCloseable {
                 parts.peers());
     }
 
-    private static void publish(Parts parts, Roster roster) {
+    private static void publish(Parts parts, Roster roster, boolean isManaged) {
         for (Peer peer : parts.peers().voters()) {
             Optional<IdentifyResponse> self = Optional.ofNullable(roster.running().get(peer));
             parts.tlsReports().recordControlPlane(peer.id(), self.map(IdentifyResponse::getTls));
             parts.servers().recordPeer(peer.id(), self);
         }
         setAddresses(parts.addresses(), parts.peers().voters());
-        parts.servers().recordMembership(roster.problems());
+        if (!isManaged) {
+            parts.servers().recordMembership(roster::problems);
+        }
     }
 
-    private static AdminServer admin(Parts parts, Console console, Closing closing) {
+    private static ServerHost.HttpPort admin(
+            Parts parts, ServerHost host, Console console, Closing closing) {
         ControlPlaneConfig config = parts.config();
         Page.Source pages =
                 config.hasUsers()
@@ -349,7 +393,7 @@ public final class ControlPlane implements AutoCloseable {
                                 Clock.systemUTC())
                         : console;
         return closing.add(
-                AdminServer.start(
+                host.serve(
                         config.host(),
                         config.adminPort(),
                         parts.meters(),

@@ -46,6 +46,7 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
     private final PeersService own;
     private final LiveCluster cluster;
     private final Consumer<Roster> listener;
+    private volatile List<String> responding = List.of();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofVirtual().name("control-members").factory());
@@ -65,6 +66,15 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
 
     void start() {
         thread.execute(this::round);
+    }
+
+    List<String> voters() {
+        return log.status().members().stream().map(each -> each.replica().node().value()).toList();
+    }
+
+    /// The ids of the control planes that responded to the last poll, voters or not.
+    List<String> running() {
+        return responding;
     }
 
     private void round() {
@@ -88,6 +98,11 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
             (peer.equals(directory.self()) ? Optional.of(own.describe()) : client.identify(peer))
                     .ifPresent(response -> running.put(peer, response));
         }
+        responding =
+                running.values().stream()
+                        .filter(IdentifyResponse::getRunning)
+                        .map(IdentifyResponse::getId)
+                        .toList();
         ReplicaStatus status = log.status();
         List<ReplicaId> silent =
                 status.followers().entrySet().stream()

@@ -42,9 +42,8 @@ public final class LeaderGate implements ServerInterceptor {
         return List.copyOf(addresses.all().keySet());
     }
 
-    /// Empty for a sole voter, which may know only the address that it binds.
     String voterAddresses() {
-        return addresses.all().size() > 1 ? String.join(",", addresses.all().values()) : "";
+        return addresses.areReachable() ? String.join(",", addresses.all().values()) : "";
     }
 
     @Override

@@ -153,6 +153,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         asLeader(
                 reply,
                 () -> {
+                    if (cluster.snapshot().state().registry().exists()) {
+                        throw new RequestFailedException(
+                                ErrorCode.PRECONDITION_FAILED,
+                                "this cluster chooses its control planes itself; see `kvasir machine --help`");
+                    }
                     if (!voters.change(new NodeId(id), request.hasAdd())) {
                         throw gate.notLeading("the leader has changed");
                     }

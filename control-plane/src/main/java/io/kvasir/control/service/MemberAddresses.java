@@ -9,6 +9,18 @@ import org.pcollections.TreePMap;
 public final class MemberAddresses {
     private volatile SortedMap<String, String> addresses = TreePMap.empty();
 
+    private volatile boolean advertised;
+
+    /// Declares that others can reach even a sole voter at its address here.
+    public void advertise() {
+        advertised = true;
+    }
+
+    /// A sole voter may know only the address that it binds.
+    boolean areReachable() {
+        return advertised || addresses.size() > 1;
+    }
+
     public void set(Map<String, String> all) {
         addresses = TreePMap.from(all);
     }

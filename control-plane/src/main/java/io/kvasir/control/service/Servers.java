@@ -5,9 +5,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.machine.MachineHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.control.state.Registry;
 import io.kvasir.control.verdict.CheckedServer;
 import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.control.verdict.OrphanedData;
@@ -51,7 +53,7 @@ public final class Servers {
     private final ChannelCredentials credentials;
     private final Map<String, CheckedServer> peers = new ConcurrentHashMap<>();
     private volatile Supplier<List<CheckedServer>> routers = List::of;
-    private volatile List<HealthProblem> membership = List.of();
+    private volatile Supplier<List<HealthProblem>> membership = List::of;
     private volatile Supplier<Collection<HealthProblem>> problems = List::of;
 
     public Servers(
@@ -83,10 +85,12 @@ public final class Servers {
     public HealthReport health(PlacementLimits limits) {
         List<HealthProblem> reported = new ArrayList<>();
         orphans.problem(cluster.snapshot()).ifPresent(reported::add);
-        reported.addAll(membership);
+        reported.addAll(membership.get());
         reported.addAll(problems.get());
         cluster.scrubs().problems(cluster.snapshot()).forEach(reported::add);
-        reported.addAll(checkedProblems());
+        boolean isManaged = cluster.snapshot().state().registry().exists();
+        checkedProblems()
+                .forEach(each -> reported.add(isManaged ? MachineHealth.adapted(each) : each));
         HealthReport report = ClusterHealth.of(cluster.snapshot(), limits, reported);
         return report.toBuilder().addAllServers(all().map(CheckedServer::server).toList()).build();
     }
@@ -98,10 +102,12 @@ public final class Servers {
     }
 
     Stream<CheckedServer> all() {
-        return Stream.concat(members().stream(), routers.get().stream());
+        Registry registry = cluster.snapshot().state().registry();
+        Stream<CheckedServer> seen = Stream.concat(members().stream(), routers.get().stream());
+        return registry.exists() ? MachineHealth.servers(registry, seen.toList()) : seen;
     }
 
-    public void recordMembership(List<HealthProblem> found) {
+    public void recordMembership(Supplier<List<HealthProblem>> found) {
         membership = found;
     }
 

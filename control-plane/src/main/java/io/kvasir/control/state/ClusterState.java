@@ -45,6 +45,7 @@ public final class ClusterState {
     private TreePMap<NodeId, Instant> maintenance = TreePMap.empty();
     private int replicationFactor;
     private HeldConfig config = HeldConfig.NONE;
+    private Registry registry = Registry.NONE;
     // Lookup indexes derived from the fields above.
     private TreePMap<Bytes, PartitionId> byStart = TreePMap.empty();
     private TreePMap<NodeId, TreePSet<PartitionId>> byNode = TreePMap.empty();
@@ -55,6 +56,7 @@ public final class ClusterState {
         version = from.version;
         lastEntry = from.lastEntry;
         mark = from.mark;
+        registry = from.registry;
         copyContents(from);
     }
 
@@ -90,6 +92,10 @@ public final class ClusterState {
 
     public EntryStamp lastEntry() {
         return lastEntry;
+    }
+
+    public Registry registry() {
+        return registry;
     }
 
     public Counters counters() {
@@ -360,6 +366,7 @@ public final class ClusterState {
                 recovering = false;
             }
             case StateRecord.PartitionRetired gone -> retired = retired.plus(gone.id());
+            case StateRecord.RegistryPut put -> registry = put.registry();
             case StateRecord.ConfigPut put -> config = config.merged(put.config());
             case StateRecord.LeaderZonePut put -> leaderZone = put.zone();
             case StateRecord.MaintenancePut(NodeId node, Instant until) ->
@@ -422,6 +429,7 @@ public final class ClusterState {
                 && maintenance.equals(that.maintenance)
                 && replicationFactor == that.replicationFactor
                 && config.equals(that.config)
+                && registry.equals(that.registry)
                 && draining.equals(that.draining);
     }
 

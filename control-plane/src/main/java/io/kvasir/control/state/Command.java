@@ -245,4 +245,7 @@ public sealed interface Command {
 
     /// Takes what a recovery has lost from a server's copy.
     record RestoreConfig(ClusterId cluster, HeldConfig copy) implements Command {}
+
+    /// @param version that of the registry which it replaces
+    record ReplaceRegistry(long version, Registry next) implements Command {}
 }

@@ -72,6 +72,10 @@ public final class Evaluator {
                     Evaluation.done(new StateRecord.LeaderZonePut(set.zone()));
             case Command.ChangeConfig change -> ConfigChanges.change(state, change);
             case Command.RestoreConfig restore -> ConfigChanges.restore(state, restore);
+            case Command.ReplaceRegistry(long version, Registry next) ->
+                    version == state.registry().version()
+                            ? Evaluation.done(new StateRecord.RegistryPut(next))
+                            : rejected(ErrorCode.REJECTED, "the machines have changed meanwhile");
             case Command.SetMaintenance set -> NodeChanges.maintain(state, set);
             case Command.RaiseReplicationFactor(int factor) ->
                     Evaluation.done(

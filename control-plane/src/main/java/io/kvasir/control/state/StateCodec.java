@@ -71,6 +71,9 @@ public final class StateCodec {
         state.leaderZone().ifPresent(wire::setLeaderZone);
         state.maintenance().forEach((node, until) -> wire.addMaintenances(toWire(node, until)));
         wire.setReplicationFactor(state.replicationFactor());
+        if (state.registry().exists()) {
+            wire.setRegistry(state.registry().stored());
+        }
         if (!state.config().equals(HeldConfig.NONE)) {
             wire.setConfig(state.config().toWire())
                     .setRecoveredVersion(state.config().recoveredVersion());
@@ -102,6 +105,7 @@ public final class StateCodec {
                     .forEach(entry -> records.add(new StateRecord.PartitionPut(fromWire(entry))));
             wire.getMaintenancesList().forEach(each -> records.add(fromWire(each)));
             records.add(new StateRecord.ReplicationFactorPut(wire.getReplicationFactor()));
+            records.add(new StateRecord.RegistryPut(new Registry(wire.getRegistry())));
             records.add(
                     new StateRecord.ConfigPut(
                             HeldConfig.of(wire.getConfig())
@@ -146,6 +150,7 @@ public final class StateCodec {
             case StateRecord.RecoveryFinished finished ->
                     wire.setRecoveryFinished(finished.versionMin());
             case StateRecord.PartitionRetired gone -> wire.setPartitionRetired(gone.id().value());
+            case StateRecord.RegistryPut put -> wire.setRegistry(put.registry().stored());
             case StateRecord.ConfigPut put -> wire.setConfig(put.config().toWire());
             case StateRecord.LeaderZonePut put -> wire.setLeaderZone(put.zone());
             case StateRecord.MaintenancePut put ->
@@ -181,6 +186,7 @@ public final class StateCodec {
             case MAINTENANCE -> fromWire(wire.getMaintenance());
             case REPLICATION_FACTOR ->
                     new StateRecord.ReplicationFactorPut(wire.getReplicationFactor());
+            case REGISTRY -> new StateRecord.RegistryPut(new Registry(wire.getRegistry()));
             case CONFIG -> new StateRecord.ConfigPut(HeldConfig.of(wire.getConfig()));
             case LEADER_ZONE -> new StateRecord.LeaderZonePut(wire.getLeaderZone());
             case RECORD_NOT_SET ->

@@ -34,7 +34,7 @@ public sealed interface StateRecord {
 
     record ClusterPut(ClusterMark mark) implements StateRecord {}
 
-    /// Clears everything but the cluster's mark and version.
+    /// Clears everything but the cluster's mark, version and registry.
     record RecoveryBegun() implements StateRecord {}
 
     record RecoveryFinished(long versionMin) implements StateRecord {}
@@ -49,4 +49,6 @@ public sealed interface StateRecord {
     record ReplicationFactorPut(int factor) implements StateRecord {}
 
     record ConfigPut(HeldConfig config) implements StateRecord {}
+
+    record RegistryPut(Registry registry) implements StateRecord {}
 }

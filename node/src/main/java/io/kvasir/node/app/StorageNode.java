@@ -50,9 +50,9 @@ import io.kvasir.replication.ratis.transport.PeerTls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.diagnostics.SlowRequests;
-import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.Metrics;
+import io.kvasir.runtime.http.ServerHost;
 import io.kvasir.runtime.lifecycle.CarrierWatchdog;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
@@ -132,7 +132,7 @@ public final class StorageNode implements AutoCloseable {
     private final ActionExecutor executor;
     private final TransferService transfers;
     private final RpcServer rpc;
-    private final AdminServer admin;
+    private final ServerHost.HttpPort admin;
     private final int raftPort;
     private final HeartbeatExchange exchange;
     private volatile boolean closing;
@@ -144,6 +144,13 @@ public final class StorageNode implements AutoCloseable {
     /// @throws UncheckedIOException if a port cannot be bound or the directory cannot be used
     public static StorageNode start(NodeConfig config) {
         return start(config, ProcessEnd::inDoubt);
+    }
+
+    /// Starts a node in a process that it shares with other servers.
+    public static StorageNode start(NodeConfig config, ServerHost host) {
+        CarrierWatchdog.start();
+        return new StorageNode(
+                config, ProcessEnd::inDoubt, Hooks.NONE, new DiskSpace(config.data()), host);
     }
 
     /// Starts a node that reports storage failures and bugs to `faults`.
@@ -158,7 +165,7 @@ public final class StorageNode implements AutoCloseable {
 
     static StorageNode start(NodeConfig config, FaultHandler faults, Hooks hooks, DiskSpace disk) {
         CarrierWatchdog.start();
-        return new StorageNode(config, faults, hooks, disk);
+        return new StorageNode(config, faults, hooks, disk, ServerHost.SEPARATE);
     }
 
     /// Hooks that let tests observe and alter a node.
@@ -191,7 +198,8 @@ public final class StorageNode implements AutoCloseable {
                         Duration.ZERO);
     }
 
-    private StorageNode(NodeConfig config, FaultHandler faults, Hooks hooks, DiskSpace disk) {
+    private StorageNode(
+            NodeConfig config, FaultHandler faults, Hooks hooks, DiskSpace disk, ServerHost host) {
         this.disk = disk;
         this.config = config;
         this.faults = faults;
@@ -201,8 +209,7 @@ public final class StorageNode implements AutoCloseable {
                     parts.add(DataDirectory.open(config.data(), config.id(), new SecureRandom()));
             self = new ReplicaId(config.id(), directory.storageId());
             registry = Metrics.registry("node", config.id().value());
-            tls = parts.add(ServerTls.start(config.tls(), Role.MEMBER, config.bind(), registry));
-            tls.keepNames(List.of(config.host()));
+            tls = parts.add(tls(host));
             inspection = inspection();
             held = fetchSettings();
             raftMetrics = new RaftMetrics(registry);
@@ -236,7 +243,7 @@ public final class StorageNode implements AutoCloseable {
             transfers = parts.add(transfers(hooks));
             rpc = rpc(directory, network, lookups);
             directory.remember(STORAGE_PORT, rpc.port());
-            admin = parts.add(admin());
+            admin = parts.add(admin(host));
             inspection.listensOn(config.host(), rpc.port(), admin.port());
             exchange = exchange(new Utilization(lookups::sample, System::nanoTime));
             heartbeats.start(config.timing().heartbeat(), reporter(hooks), this::reconcile);
@@ -400,11 +407,19 @@ public final class StorageNode implements AutoCloseable {
         return new CachedNodeStore(rocks, items);
     }
 
-    private AdminServer admin() throws IOException {
+    private ServerTls tls(ServerHost host) {
+        ServerTls started =
+                ServerTls.start(
+                        config.tls(), Role.MEMBER, config.bind(), registry, host.memberTls());
+        started.keepNames(List.of(config.host()));
+        return started;
+    }
+
+    private ServerHost.HttpPort admin(ServerHost host) throws IOException {
         CatchUpProbe catchUp =
                 new CatchUpProbe(
                         replicas, this::notReady, this::underReplicated, assignments::gone);
-        return AdminServer.start(
+        return host.serve(
                 config.bind(), config.adminPort(), registry, this::notReady, catchUp, tls.http());
     }
 
@@ -568,11 +583,12 @@ public final class StorageNode implements AutoCloseable {
                 .map(material ->
                         new PeerTls(
                                 material.keyManager(),
-                                material.trustManager(Role.MEMBER),
+                                tls.memberTrust(),
                                 tls.mode().dialsTls(),
                                 tls.mode() == TlsMode.REQUIRE,
                                 tls.raft()::addPlain,
-                                tls.raft()::rejected));
+                                tls.raft()::rejected,
+                                tls::track));
     }
 
     /// Reuses an automatically chosen port, because peers know the node by its ports.

@@ -37,6 +37,7 @@ import io.kvasir.router.grpc.ConfigurationService;
 import io.kvasir.router.grpc.DataService;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
+import io.kvasir.router.grpc.MachinesProxy;
 import io.kvasir.router.grpc.MaintenanceProxy;
 import io.kvasir.router.grpc.ResponseAccounting;
 import io.kvasir.router.grpc.SessionsService;
@@ -53,9 +54,9 @@ import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.diagnostics.SlowRequests;
-import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
+import io.kvasir.runtime.http.ServerHost;
 import io.kvasir.runtime.lifecycle.CarrierWatchdog;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.limit.MemoryLimit;
@@ -95,13 +96,17 @@ public final class Router implements AutoCloseable {
     private final RouterConfig config;
     private final RoutingCore core;
     private final RpcServer grpc;
-    private final AdminServer http;
+    private final ServerHost.HttpPort http;
     private final HttpServer dynamodb;
     private final Closing parts;
     private final Shared shared;
 
     private Router(
-            Shared shared, RpcServer grpc, AdminServer http, HttpServer dynamodb, Closing parts) {
+            Shared shared,
+            RpcServer grpc,
+            ServerHost.HttpPort http,
+            HttpServer dynamodb,
+            Closing parts) {
         this.shared = shared;
         this.config = shared.config;
         this.core = shared.core;
@@ -113,10 +118,14 @@ public final class Router implements AutoCloseable {
 
     /// @throws java.io.UncheckedIOException if an address cannot be bound; nothing is left open
     public static Router start(RouterConfig config) {
+        return start(config, ServerHost.SEPARATE);
+    }
+
+    public static Router start(RouterConfig config, ServerHost host) {
         CarrierWatchdog.start();
         Closing parts = new Closing();
         try {
-            return start(config, parts);
+            return start(config, host, parts);
         } catch (RuntimeException e) {
             parts.close();
             throw e;
@@ -172,7 +181,7 @@ public final class Router implements AutoCloseable {
         }
     }
 
-    private static Router start(RouterConfig local, Closing parts) {
+    private static Router start(RouterConfig local, ServerHost host, Closing parts) {
         PrometheusMeterRegistry registry = Metrics.registry("router", local.name());
         parts.add(registry::close);
         SlowRequests slow = new SlowRequests(local.name(), local.slowRequest());
@@ -180,7 +189,11 @@ public final class Router implements AutoCloseable {
         ServerTls tls =
                 parts.add(
                         ServerTls.start(
-                                local.security().tls(), Role.ROUTER, local.host(), registry));
+                                local.security().tls(),
+                                Role.ROUTER,
+                                local.host(),
+                                registry,
+                                host.memberTls()));
         var held = local.security().overridable().map(_ -> new HeldByCluster(local, tls, parts));
         RouterConfig config = held.map(HeldByCluster::config).orElse(local);
         var tracing = Tracing.start(config.tracing(), "router", config.name()).map(parts::add);
@@ -218,11 +231,12 @@ public final class Router implements AutoCloseable {
                         new RoleAccess(access),
                         held);
         threads.execute(shared.roles::refreshKeys);
-        return serve(shared, own, registry, slow, parts);
+        return serve(shared, host, own, registry, slow, parts);
     }
 
     private static Router serve(
             Shared shared,
+            ServerHost host,
             InspectionService own,
             PrometheusMeterRegistry registry,
             SlowRequests slow,
@@ -234,7 +248,7 @@ public final class Router implements AutoCloseable {
 
         core.connect(shared.tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, own, console, parts);
-        AdminServer http = parts.add(startAdmin(shared, registry));
+        ServerHost.HttpPort http = parts.add(startAdmin(shared, host, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
         addChecks(shared, own);
@@ -257,10 +271,11 @@ public final class Router implements AutoCloseable {
         shared.held.ifPresent(cluster -> own.addCheck(cluster::check));
     }
 
-    private static AdminServer startAdmin(Shared shared, PrometheusMeterRegistry registry) {
+    private static ServerHost.HttpPort startAdmin(
+            Shared shared, ServerHost process, PrometheusMeterRegistry registry) {
         String host = shared.config.host();
         int port = shared.config.httpPort();
-        return AdminServer.start(
+        return process.serve(
                 host, port, registry, shared.core::notReady, Page.Source.NONE, shared.tls.http());
     }
 
@@ -312,6 +327,7 @@ public final class Router implements AutoCloseable {
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
                         new MaintenanceProxy(core, dispatcher, own, shared.threads),
                         new ConfigurationService(shared.editor(), dispatcher),
+                        new MachinesProxy(core, dispatcher),
                         new ClusterProxy(core, dispatcher));
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
         interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));

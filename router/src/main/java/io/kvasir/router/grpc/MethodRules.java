@@ -21,6 +21,7 @@ import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListReplicasRequest;
+import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.ResourcePolicyChange;
@@ -343,6 +344,11 @@ final class MethodRules {
                         ClusterGrpc.getMovePartitionMethod(),
                         ClusterGrpc.getTransferLeaderMethod(),
                         ClusterGrpc.getChangeNodeMethod(),
+                        MachinesGrpc.getRemoveMachineMethod(),
+                        MachinesGrpc.getCreateJoinTokenMethod(),
+                        MachinesGrpc.getRevokeJoinTokensMethod(),
+                        MachinesGrpc.getSetSharedNamesMethod(),
+                        MachinesGrpc.getRotateAuthorityMethod(),
                         ConfigurationGrpc.getGetUsersMethod(),
                         ConfigurationGrpc.getListSettingsMethod(),
                         MaintenanceGrpc.getChangeControlPlaneMethod(),
@@ -356,6 +362,7 @@ final class MethodRules {
         Permission describe = Permission.kvasir("DescribeCluster", Resource.ACCOUNT);
         once(MaintenanceGrpc.getCheckHealthMethod(), _ -> describe);
         once(MaintenanceGrpc.getDescribeZonesMethod(), _ -> describe);
+        once(MachinesGrpc.getListMachinesMethod(), _ -> describe);
         for (MethodDescriptor<?, ?> method : methods) {
             String action = Objects.requireNonNull(method.getBareMethodName());
             once(method, _ -> Permission.kvasir(action, Resource.ACCOUNT));

@@ -45,6 +45,7 @@ import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GroupsGrpc;
+import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -163,6 +164,12 @@ class SecuredRouterTest {
             RecoverPartitions | kvasir:RecoverPartitions | |
             ScrubPartitions | kvasir:ScrubPartitions | |
             SetLeaderZone | kvasir:SetLeaderZone | |
+            ListMachines | kvasir:DescribeCluster | |
+            RemoveMachine | kvasir:RemoveMachine | |
+            CreateJoinToken | kvasir:CreateJoinToken | |
+            RevokeJoinTokens | kvasir:RevokeJoinTokens | |
+            SetSharedNames | kvasir:SetSharedNames | |
+            RotateAuthority | kvasir:RotateAuthority | |
             GetUsers | kvasir:GetUsers | |
             PutUsers | kvasir:PutUsers | |
             ListSettings | kvasir:ListSettings | |
@@ -214,6 +221,7 @@ class SecuredRouterTest {
                             BulkOperationsGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
                             ConfigurationGrpc.getServiceDescriptor(),
+                            MachinesGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor(),
                             RegionLinkGrpc.getServiceDescriptor(),
                             TablesGrpc.getServiceDescriptor(),

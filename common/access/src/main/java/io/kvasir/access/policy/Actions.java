@@ -48,6 +48,7 @@ public final class Actions {
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
             FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems
             GetUsers PutUsers ListSettings ChangeSettings
+            RemoveMachine CreateJoinToken RevokeJoinTokens SetSharedNames RotateAuthority
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
 

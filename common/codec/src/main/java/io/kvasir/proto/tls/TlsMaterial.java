@@ -49,6 +49,7 @@ public final class TlsMaterial implements AutoCloseable {
 
     private final TlsFiles files;
     private final Optional<Role> role;
+    private final boolean checksDates;
     private final CurrentKey key = new CurrentKey();
     private final AtomicLong reloadFailures = new AtomicLong();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -59,7 +60,8 @@ public final class TlsMaterial implements AutoCloseable {
             (current, next) -> Optional.empty();
     private List<String> loggedWarnings = List.of();
 
-    private TlsMaterial(TlsFiles files, Optional<Role> role) {
+    private TlsMaterial(TlsFiles files, Optional<Role> role, boolean checksDates) {
+        this.checksDates = checksDates;
         this.files = files;
         this.role = role;
         use(Content.read(files));
@@ -78,8 +80,14 @@ public final class TlsMaterial implements AutoCloseable {
         return load(files, Optional.of(role), RELOAD_PERIOD);
     }
 
+    /// Loads the files of a machine whose peers check only its key. Only [#reload] reads them
+    /// again.
+    public static TlsMaterial loadIgnoringDates(TlsFiles files) {
+        return new TlsMaterial(files, Optional.empty(), false);
+    }
+
     static TlsMaterial load(TlsFiles files, Optional<Role> role, Duration period) {
-        TlsMaterial material = new TlsMaterial(files, role);
+        TlsMaterial material = new TlsMaterial(files, role, true);
         Thread.ofPlatform()
                 .daemon()
                 .name("kvasir-tls-reload")
@@ -157,7 +165,9 @@ public final class TlsMaterial implements AutoCloseable {
             List<X509Certificate> chain = certificate.certificates();
             PrivateKey secret =
                     content.key().orElseThrow().privateKey(chain.getFirst().getPublicKey());
-            requireValidNow(certificate, chain.getFirst());
+            if (checksDates) {
+                requireValidNow(certificate, chain.getFirst());
+            }
             role.ifPresent(own -> requireAccepted(certificate, own, authorities));
             Optional<String> objection =
                     key.chain().stream()

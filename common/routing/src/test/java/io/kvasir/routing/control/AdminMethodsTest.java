@@ -7,6 +7,7 @@ import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
+import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -21,6 +22,7 @@ class AdminMethodsTest {
                             ClusterGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
                             ConfigurationGrpc.getServiceDescriptor(),
+                            MachinesGrpc.getServiceDescriptor(),
                             BackupsGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor())
                     .flatMap(service -> service.getMethods().stream())

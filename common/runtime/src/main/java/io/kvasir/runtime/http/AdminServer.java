@@ -115,6 +115,12 @@ public final class AdminServer implements AutoCloseable {
                 tls);
     }
 
+    /// Starts a server whose pages include the probes and the metrics.
+    public static AdminServer start(
+            String host, int port, Function<Page.Request, Optional<Page>> pages, PortTls tls) {
+        return new AdminServer(host, port, pages, CONNECTIONS_MAX, CLIENT_TIMEOUT, tls);
+    }
+
     public int port() {
         return port;
     }

@@ -19,13 +19,19 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /// A port that distinguishes TLS from plain text by the first byte of each connection.
 ///
 /// @param required whether plain text is rejected
 /// @param checksRoles whether gRPC calls are subject to `RoleRules`
+/// @param members tracks the connections, if only members may keep one
 record DetectingPort(
-        SslContext ssl, boolean required, boolean checksRoles, PortConnections connections)
+        SslContext ssl,
+        boolean required,
+        boolean checksRoles,
+        PortConnections connections,
+        Optional<MemberTls> members)
         implements PortTls {
     /// The type of a TLS handshake record. HTTP/1.1 and HTTP/2 begin with a letter.
     private static final byte HANDSHAKE = 22;
@@ -91,6 +97,8 @@ record DetectingPort(
                                 .addListener(done -> {
                                     if (!done.isSuccess()) {
                                         connections.rejected(peer, String.valueOf(done.cause()));
+                                    } else {
+                                        members.ifPresent(all -> all.track(context.channel()));
                                     }
                                 });
                 context.pipeline().remove(this);

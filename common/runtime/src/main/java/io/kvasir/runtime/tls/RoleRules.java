@@ -14,6 +14,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
+import io.kvasir.proto.internal.v1.EnrollmentGrpc;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
@@ -21,6 +22,7 @@ import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
 import java.security.cert.X509Certificate;
@@ -45,6 +47,8 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
                     Map.entry(TablesGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(RouterLinkGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(ConfigStoreGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(MachinesGrpc.SERVICE_NAME, Role.ROUTER),
+                    Map.entry(EnrollmentGrpc.SERVICE_NAME, Role.MEMBER),
                     Map.entry(ManagedTablesGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(ClusterGrpc.SERVICE_NAME, Role.ROUTER),
                     Map.entry(MaintenanceGrpc.SERVICE_NAME, Role.ROUTER),

@@ -32,6 +32,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,19 +58,24 @@ public final class ServerTls implements AutoCloseable {
     private final TlsConfig config;
     private final Role role;
     private final MeterRegistry registry;
+    private final Optional<MemberTls> members;
     private final Optional<TlsMaterial> own;
     private final Optional<TlsMaterial> forClients;
     private final Map<String, PortConnections> ports = new ConcurrentHashMap<>();
 
-    private ServerTls(TlsConfig config, Role role, MeterRegistry registry) {
+    private ServerTls(
+            TlsConfig config, Role role, MeterRegistry registry, Optional<MemberTls> members) {
+        this.members = members;
         this.config = config;
         this.role = role;
         this.registry = registry;
         boolean listens = config.httpMode() != TlsMode.OFF || config.clientMode() != TlsMode.OFF;
         own =
-                config.mode() != TlsMode.OFF
-                        ? Optional.of(TlsMaterial.load(config.files(), role))
-                        : loadIf(listens, config.files());
+                members.map(MemberTls::material)
+                        .or(() ->
+                                config.mode() != TlsMode.OFF
+                                        ? Optional.of(TlsMaterial.load(config.files(), role))
+                                        : loadIf(listens, config.files()));
         try {
             forClients = loadIf(listens, config.clientFiles());
         } catch (RuntimeException e) {
@@ -89,7 +96,17 @@ public final class ServerTls implements AutoCloseable {
     /// @throws InvalidArgumentException if a file is invalid
     public static ServerTls start(
             TlsConfig config, Role role, String host, MeterRegistry registry) {
-        ServerTls tls = new ServerTls(config, role, registry);
+        return start(config, role, host, registry, Optional.empty());
+    }
+
+    /// @param members replaces the configured certificate, and the trust in its authority
+    public static ServerTls start(
+            TlsConfig config,
+            Role role,
+            String host,
+            MeterRegistry registry,
+            Optional<MemberTls> members) {
+        ServerTls tls = new ServerTls(config, role, registry, members);
         tls.bindMetrics();
         // A router's clients may use any name, such as that of a load balancer.
         tls.keepNames(role == Role.MEMBER ? List.of(host) : List.of());
@@ -106,7 +123,7 @@ public final class ServerTls implements AutoCloseable {
                 role == Role.MEMBER
                         || config.httpMode() != TlsMode.OFF
                         || (config.clientMode() != TlsMode.OFF && forClients.isEmpty());
-        Stream.concat(own.filter(_ -> servesOwn).stream(), forClients.stream())
+        Stream.concat(own.filter(_ -> servesOwn && members.isEmpty()).stream(), forClients.stream())
                 .forEach(material ->
                         material.checkRenewals(
                                 (current, next) -> objection(current, next, hosts, Instant.now())));
@@ -274,6 +291,9 @@ public final class ServerTls implements AutoCloseable {
 
     /// The credentials for channels to nodes and control planes.
     public ChannelCredentials credentials() {
+        if (members.isPresent()) {
+            return members.get().credentials();
+        }
         return mode().dialsTls() ? own.orElseThrow().memberCredentials() : TlsMaterial.PLAIN_TEXT;
     }
 
@@ -296,12 +316,25 @@ public final class ServerTls implements AutoCloseable {
         return port("http", config.httpMode(), own.or(() -> forClients), HTTP_1);
     }
 
+    /// The trust manager for the peers of a Raft port.
+    public X509ExtendedTrustManager memberTrust() {
+        return members.map(MemberTls::trustManager)
+                .orElseGet(() -> own.orElseThrow().trustManager(Role.MEMBER));
+    }
+
+    /// Registers a Raft connection, so that it is closed if its peer is removed from the cluster.
+    ///
+    /// @return the action to run once it has closed
+    public Runnable track(SSLSession session, Runnable close) {
+        return members.isPresent() ? members.get().track(session, close) : () -> {};
+    }
+
     /// The counters of the Raft port, which has its own transport.
     public PortConnections raft() {
         return connections(RAFT);
     }
 
-    private PortConnections connections(String port) {
+    public PortConnections connections(String port) {
         return ports.computeIfAbsent(port, _ -> new PortConnections(port, registry));
     }
 
@@ -323,12 +356,18 @@ public final class ServerTls implements AutoCloseable {
         boolean mutual = role == Role.MEMBER && name.equals(GRPC);
         if (mutual) {
             ssl.clientAuth(ClientAuth.REQUIRE)
-                    .trustManager(material.orElseThrow().trustManager())
+                    .trustManager(
+                            members.map(MemberTls::trustManager)
+                                    .orElseGet(material.orElseThrow()::trustManager))
                     .sessionTimeout(MUTUAL_SESSION_SECONDS);
         }
         try {
             return new DetectingPort(
-                    ssl.build(), mode == TlsMode.REQUIRE, mutual, connections(name));
+                    ssl.build(),
+                    mode == TlsMode.REQUIRE,
+                    mutual,
+                    connections(name),
+                    members.filter(_ -> mutual));
         } catch (SSLException e) {
             throw new UncheckedIOException("cannot set up TLS for the " + name + " port", e);
         }

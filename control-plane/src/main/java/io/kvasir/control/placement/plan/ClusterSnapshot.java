@@ -94,6 +94,7 @@ public record ClusterSnapshot(
     public List<Node> placeableNodes() {
         return aliveNodes().stream()
                 .filter(zones::admits)
+                .filter(node -> state.registry().mayHoldData(node.id(), state.replicationFactor()))
                 .filter(node -> !state.draining().contains(node.id()))
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis.transport;
 
 import io.kvasir.replication.log.BatchingExecutor;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -10,6 +11,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -93,11 +95,19 @@ public final class PeerChannels implements AutoCloseable {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(address)
                         .eventLoopGroup(thread)
-                        .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                        .channelFactory(this::socket, InetSocketAddress.class)
                         .proxyDetector(_ -> null)
                         .disableRetry()
                         .directExecutor();
         return tls == null ? builder.usePlaintext() : builder.sslContext(tls);
+    }
+
+    private Channel socket() {
+        Channel socket = EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
+        if (tls != null) {
+            incoming.orElseThrow().trackOutgoing(socket);
+        }
+        return socket;
     }
 
     /// Call after all users of the threads are closed.

@@ -2,6 +2,7 @@ package io.kvasir.replication.ratis.transport;
 
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -10,8 +11,10 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.ProtocolNegotiationEvent;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
@@ -61,6 +64,44 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     @Override
     public void close() {}
 
+    /// Closing bypasses the handlers, because gRPC's would wait for the open calls.
+    private void track(Channel channel) {
+        Runnable abort =
+                () ->
+                        Optional.ofNullable(channel.pipeline().firstContext())
+                                .ifPresent(first -> {
+                                    var _ = first.close();
+                                });
+        Runnable forget =
+                tls.sessions()
+                        .apply(
+                                channel.pipeline().get(SslHandler.class).engine().getSession(),
+                                abort);
+        var _ = channel.closeFuture().addListener(_ -> forget.run());
+    }
+
+    /// Reports a new outgoing connection once its handshake has ended.
+    void trackOutgoing(Channel channel) {
+        channel.pipeline()
+                .addFirst(
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext context, Object message) {
+                                var _ =
+                                        context.pipeline()
+                                                .get(SslHandler.class)
+                                                .handshakeFuture()
+                                                .addListener(done -> {
+                                                    if (done.isSuccess()) {
+                                                        track(channel);
+                                                    }
+                                                });
+                                context.pipeline().remove(this);
+                                context.fireChannelRead(message);
+                            }
+                        });
+    }
+
     private final class Detector extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler grpc;
 
@@ -89,6 +130,8 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                                 .addListener(done -> {
                                     if (!done.isSuccess()) {
                                         tls.rejections().accept(peer, String.valueOf(done.cause()));
+                                    } else {
+                                        track(context.channel());
                                     }
                                 });
                 context.pipeline().remove(this);

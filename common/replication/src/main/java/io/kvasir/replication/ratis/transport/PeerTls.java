@@ -2,8 +2,10 @@ package io.kvasir.replication.ratis.transport;
 
 import java.net.SocketAddress;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 
 /// The mutual TLS of a Raft port and of its connections to peers.
@@ -13,10 +15,13 @@ import javax.net.ssl.TrustManager;
 /// @param required whether incoming plain text is rejected
 /// @param plainConnections receives 1 when a plain-text connection opens, and -1 when it closes
 /// @param rejections receives the source of each rejected connection, and the reason
+/// @param sessions receives the session of each connection and an action that closes it, and
+///   returns the action to run once it has closed
 public record PeerTls(
         KeyManager key,
         TrustManager trust,
         boolean dials,
         boolean required,
         IntConsumer plainConnections,
-        BiConsumer<SocketAddress, String> rejections) {}
+        BiConsumer<SocketAddress, String> rejections,
+        BiFunction<SSLSession, Runnable, Runnable> sessions) {}

@@ -1,0 +1,128 @@
+package io.kvasir.control.app;
+
+import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.log.CommandResult;
+import io.kvasir.control.machine.Fleet;
+import io.kvasir.control.machine.FleetPlanner;
+import io.kvasir.control.machine.FleetPlanner.Step;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.reconcile.LiveCluster;
+import io.kvasir.control.state.Command;
+import io.kvasir.control.state.Registry;
+import io.kvasir.control.state.Reply;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.internal.v1.Machine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A loop that takes the steps of the [FleetPlanner] while this control plane leads.
+final class FleetLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FleetLoop.class);
+    private static final Duration PERIOD = Duration.ofMillis(500);
+
+    /// A machine needs some time to start its control plane, however short `repair-after` is.
+    private static final Duration SILENCE_MIN = Duration.ofSeconds(20);
+
+    private final LiveCluster cluster;
+    private final CommandLog commands;
+    private final VoterChanges voters;
+    private final Supplier<Duration> repairAfter;
+    private final Map<String, Long> silentSinceNanos = new HashMap<>();
+    private final Thread thread = Thread.ofVirtual().name("control-machines").unstarted(this::run);
+    private String loggedFailure = "";
+
+    FleetLoop(
+            LiveCluster cluster,
+            CommandLog commands,
+            VoterChanges voters,
+            Supplier<Duration> repairAfter) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.voters = voters;
+        this.repairAfter = repairAfter;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    Fleet fleet() {
+        ClusterSnapshot snapshot = cluster.snapshot();
+        return new Fleet(snapshot.state().registry(), snapshot, voters.voters(), voters.running());
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                if (cluster.isLeading()) {
+                    round();
+                } else {
+                    silentSinceNanos.clear();
+                }
+                Thread.sleep(PERIOD);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Takes the first step that succeeds.
+    private void round() throws InterruptedException {
+        Fleet fleet = fleet();
+        List<String> failures = new ArrayList<>();
+        for (Step step : FleetPlanner.plan(fleet, silent(fleet))) {
+            try {
+                take(step);
+                return;
+            } catch (RuntimeException e) {
+                failures.add(step + ": " + e.getMessage());
+            }
+        }
+        String failure = String.join("; ", failures);
+        if (!failure.isEmpty() && !failure.equals(loggedFailure)) {
+            LOG.info("Retrying {}", failure);
+        }
+        loggedFailure = failure;
+    }
+
+    private List<String> silent(Fleet fleet) {
+        long now = cluster.nowNanos();
+        long limit = Math.max(SILENCE_MIN.toNanos(), repairAfter.get().toNanos());
+        List<String> absent =
+                fleet.registry().machines().stream()
+                        .filter(each -> each.getAppointment() > 0)
+                        .map(Machine::getId)
+                        .filter(id -> !fleet.running().contains(id))
+                        .toList();
+        silentSinceNanos.keySet().retainAll(absent);
+        absent.forEach(id -> silentSinceNanos.putIfAbsent(id, now));
+        return absent.stream()
+                .filter(id -> now - silentSinceNanos.getOrDefault(id, now) > limit)
+                .toList();
+    }
+
+    /// The next plan shows whether a command had an effect.
+    private void take(Step step) throws InterruptedException {
+        switch (step) {
+            case Step.Store(Registry next, String reason) -> {
+                if (commands.await(new Command.ReplaceRegistry(next.version() - 1, next))
+                        instanceof CommandResult.Replied(Reply.Done _)) {
+                    LOG.info("{}", reason);
+                }
+            }
+            case Step.Run(Command command) -> commands.await(command);
+            case Step.Vote(String id, boolean adds) -> voters.change(new NodeId(id), adds);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,134 @@
+package io.kvasir.control.machine;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.control.state.Registry;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.AdmitRequest;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MachineAddress;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.v1.MachineStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// The rules for adding a machine whose token is valid.
+public final class Admissions {
+    /// A regular expression for a machine's DNS name or IPv4 address.
+    public static final String HOST = "[A-Za-z0-9.-]{1,253}";
+
+    /// The registry must fit into one log entry.
+    private static final int MACHINES_MAX = 500;
+
+    /// Removed machines are remembered only to tell them so.
+    private static final int REMOVED_MAX = 100;
+
+    private static final int PORT_MAX = 65_535;
+
+    /// Its router would reject signed requests from 15 minutes on.
+    static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
+
+    private Admissions() {}
+
+    /// The registry with the machine; unchanged if an earlier attempt has added it.
+    ///
+    /// @throws RequestFailedException if it may not join
+    public static Registry admitting(
+            Fleet fleet, AdmitRequest request, ByteString key, Instant now) {
+        MachineAddress address = request.getAddress();
+        requireFit(fleet, request, now);
+        Optional<Machine> known = withKey(fleet.registry().members(), key);
+        if (known.isPresent()) {
+            String id = known.get().getId();
+            require(Fleet.isActive(known.get()), id + " was removed; join with an empty directory");
+            require(
+                    known.get().getAddress().equals(address),
+                    "an earlier attempt joined as "
+                            + id
+                            + " at "
+                            + agent(known.get().getAddress())
+                            + "; use the same host and ports");
+            return fleet.registry();
+        }
+        require(
+                !fleet.snapshot().state().isRecoverable(),
+                "the cluster has no partitions yet; see `kvasir cluster health`");
+        List<Machine> members = fleet.machines(Fleet::isMember);
+        require(members.size() < MACHINES_MAX, "the limit is " + MACHINES_MAX + " machines");
+        for (Machine each : members) {
+            require(
+                    !agent(each.getAddress()).equalsIgnoreCase(agent(address)),
+                    "%s has the address %s; if this machine replaces it, first run `kvasir machine remove %1$s`"
+                            .formatted(each.getId(), agent(address)));
+        }
+        List<Machine> gone =
+                fleet.machines(each ->
+                        !Fleet.isMember(each)
+                                && !fleet.hasNode(each)
+                                && each.getAppointment() == 0);
+        List<Machine> forgotten = gone.subList(0, Math.max(0, gone.size() - REMOVED_MAX));
+        return fleet.registry()
+                .changed(next ->
+                        add(
+                                next.getMembersBuilder()
+                                        .clearMachines()
+                                        .addAllMachines(
+                                                fleet.machines(each -> !forgotten.contains(each))),
+                                address,
+                                key));
+    }
+
+    private static void requireFit(Fleet fleet, AdmitRequest request, Instant now) {
+        MachineAddress address = request.getAddress();
+        Instant clock = Instant.ofEpochMilli(request.getClockMs());
+        require(
+                Duration.between(clock, now).abs().compareTo(CLOCK_SKEW_MAX) <= 0,
+                "this machine's clock shows %s, and the cluster's %s; they may differ by %d minutes"
+                        .formatted(clock, now, CLOCK_SKEW_MAX.toMinutes()));
+        Level level = fleet.snapshot().state().level();
+        require(
+                Level.ofWire(request.getLevel()).has(level),
+                "the cluster is at level " + level + "; upgrade this machine");
+        require(
+                address.getHost().matches(HOST)
+                        && IntStream.of(
+                                        address.getAgentPort(),
+                                        address.getControlPort(),
+                                        address.getControlRaftPort(),
+                                        address.getRaftPort())
+                                .allMatch(port -> port > 0 && port <= PORT_MAX),
+                "the host must be a DNS name or an IPv4 address, with ports from 1 to " + PORT_MAX);
+    }
+
+    /// Appends a machine under a new id.
+    public static Machine.Builder add(
+            MemberList.Builder members, MachineAddress address, ByteString key) {
+        members.setMachinesMade(members.getMachinesMade() + 1);
+        return members.addMachinesBuilder()
+                .setId("machine-" + members.getMachinesMade())
+                .setAddress(address)
+                .setKey(key)
+                .setState(MachineStatus.State.ACTIVE);
+    }
+
+    public static Optional<Machine> withKey(MemberList members, ByteString key) {
+        return members.getMachinesList().stream()
+                .filter(each -> each.getKey().equals(key))
+                .findFirst();
+    }
+
+    /// The `host:port` of a machine's agent.
+    public static String agent(MachineAddress address) {
+        return address.getHost() + ":" + address.getAgentPort();
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, otherwise);
+        }
+    }
+}

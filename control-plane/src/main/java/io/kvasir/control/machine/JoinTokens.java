@@ -1,0 +1,116 @@
+package io.kvasir.control.machine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.control.state.Registry;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.JoinToken;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.runtime.tls.PinnedKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+
+/// The creation, text form and check of join tokens. Errors never quote a token.
+public final class JoinTokens {
+    public static final int SECRET_BYTES = 24;
+    public static final String PREFIX = "kvasir1-";
+    private static final int TOKENS_MAX = 100;
+    private static final int CONTACTS_MAX = 3;
+    private static final Duration VALIDITY_MAX = Duration.ofDays(7);
+
+    private JoinTokens() {}
+
+    /// The registry with a new token, and without the expired ones.
+    public static Registry adding(Registry registry, byte[] secret, long seconds, Instant now) {
+        if (seconds < 1 || seconds > VALIDITY_MAX.toSeconds()) {
+            throw new InvalidArgumentException(
+                    "the token's validity is %s s; it must be from 1 s to %d days"
+                            .formatted(Long.toUnsignedString(seconds), VALIDITY_MAX.toDays()));
+        }
+        List<StoredRegistry.Token> valid = valid(registry, now);
+        if (valid.size() >= TOKENS_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "the limit is "
+                            + TOKENS_MAX
+                            + " valid tokens; run `kvasir machine revoke-tokens`");
+        }
+        var token =
+                StoredRegistry.Token.newBuilder()
+                        .setHash(PinnedKeys.fingerprint(secret))
+                        .setCreatedMs(now.toEpochMilli())
+                        .setExpiresMs(now.plusSeconds(seconds).toEpochMilli());
+        return registry.changed(next -> next.clearTokens().addAllTokens(valid).addTokens(token));
+    }
+
+    public static List<StoredRegistry.Token> valid(Registry registry, Instant now) {
+        return registry.stored().getTokensList().stream()
+                .filter(each -> each.getExpiresMs() > now.toEpochMilli())
+                // A clock that was ahead must not prolong a token.
+                .filter(each ->
+                        each.getCreatedMs() < now.plus(Admissions.CLOCK_SKEW_MAX).toEpochMilli())
+                .toList();
+    }
+
+    /// Compares hashes, so its timing reveals nothing about a secret.
+    public static void require(Registry registry, ByteString secret, Instant now) {
+        ByteString hash = PinnedKeys.fingerprint(secret.toByteArray());
+        if (valid(registry, now).stream().noneMatch(each -> each.getHash().equals(hash))) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the token is wrong, expired or revoked; create another with `kvasir machine token`");
+        }
+    }
+
+    public static String text(Fleet fleet, byte[] secret) {
+        MemberList members = fleet.registry().members();
+        JoinToken.Builder token =
+                JoinToken.newBuilder()
+                        .setCluster(members.getCluster())
+                        .setAuthority(authority(members))
+                        .setSecret(ByteString.copyFrom(secret));
+        fleet.machines(Fleet::isActive).stream()
+                .sorted(Comparator.comparing(each -> !fleet.isAlive(each)))
+                .limit(CONTACTS_MAX)
+                .forEach(each ->
+                        token.addContactsBuilder()
+                                .setAddress(Admissions.agent(each.getAddress()))
+                                .setKey(each.getKey()));
+        return PREFIX
+                + Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(token.build().toByteArray());
+    }
+
+    /// The fingerprint of the signing authority.
+    public static ByteString authority(MemberList members) {
+        return PinnedKeys.fingerprint(members.getAuthoritiesBytes(0).toByteArray());
+    }
+
+    /// @throws InvalidArgumentException if the text is not a whole token
+    public static JoinToken parse(String text) {
+        try {
+            JoinToken token =
+                    JoinToken.parseFrom(
+                            Base64.getUrlDecoder()
+                                    .decode(text.strip().replaceFirst("^" + PREFIX, "")));
+            if (token.getSecret().size() == SECRET_BYTES
+                    && token.getContactsCount() > 0
+                    && token.getContactsList().stream()
+                            .allMatch(each ->
+                                    each.getAddress().matches(Admissions.HOST + ":\\d{1,5}"))) {
+                return token;
+            }
+        } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+            // Reported below.
+        }
+        throw new InvalidArgumentException(
+                "the join token is empty, incomplete or malformed; copy the whole output of `kvasir machine token`");
+    }
+}

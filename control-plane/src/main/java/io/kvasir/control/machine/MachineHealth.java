@@ -1,0 +1,62 @@
+package io.kvasir.control.machine;
+
+import io.kvasir.control.state.Registry;
+import io.kvasir.control.verdict.CheckedServer;
+import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.ServerInfo;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The differences between the health checks of machines and those of separate servers.
+public final class MachineHealth {
+    private MachineHealth() {}
+
+    /// The members' servers. The registry says which routers must exist, so sightings are dropped.
+    public static Stream<CheckedServer> servers(Registry registry, List<CheckedServer> seen) {
+        Set<String> members =
+                registry.machines().stream()
+                        .filter(Fleet::isMember)
+                        .map(Machine::getId)
+                        .collect(Collectors.toCollection(LinkedHashSet::new));
+        Set<String> absent = new LinkedHashSet<>(members);
+        seen.stream()
+                .filter(each -> each.server().getRole().equals("router"))
+                .forEach(each -> absent.remove(each.server().getId()));
+        return Stream.concat(
+                seen.stream()
+                        .filter(each -> members.contains(each.server().getId()))
+                        .map(each ->
+                                new CheckedServer(
+                                        each.server(),
+                                        each.check().toBuilder().clearRouters().build())),
+                absent.stream()
+                        .map(id ->
+                                new CheckedServer(
+                                        ServerInfo.newBuilder().setRole("router").setId(id).build(),
+                                        SelfCheck.getDefaultInstance())));
+    }
+
+    /// Turns a warning into a fault where the cluster should have prevented it.
+    public static HealthProblem adapted(HealthProblem problem) {
+        String reason = problem.getReason().replaceFirst("^warning: ", "");
+        return switch (problem.getCode()) {
+            case "certificate-expiring", "certificate-expired" ->
+                    HealthReports.degraded(
+                            problem.getCode(),
+                            reason,
+                            "the cluster renews it within seconds; otherwise check that machine's clock, disk and log");
+            case "settings-differ" ->
+                    HealthReports.degraded(
+                            problem.getCode(),
+                            reason,
+                            "set it for all machines with `kvasir setting set`, or give them the same option");
+            default -> problem;
+        };
+    }
+}

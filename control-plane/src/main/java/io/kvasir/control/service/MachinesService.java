@@ -1,0 +1,289 @@
+package io.kvasir.control.service;
+
+import io.grpc.BindableService;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.machine.Admissions;
+import io.kvasir.control.machine.Fleet;
+import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.control.machine.Signer;
+import io.kvasir.control.reconcile.ClusterTime;
+import io.kvasir.control.state.Command;
+import io.kvasir.control.state.Registry;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.AdmitRequest;
+import io.kvasir.proto.internal.v1.EnrollmentGrpc;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.internal.v1.MemberUpdate;
+import io.kvasir.proto.internal.v1.RefreshRequest;
+import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.proto.v1.CreateJoinTokenRequest;
+import io.kvasir.proto.v1.CreateJoinTokenResponse;
+import io.kvasir.proto.v1.ListMachinesRequest;
+import io.kvasir.proto.v1.MachineList;
+import io.kvasir.proto.v1.MachinesGrpc;
+import io.kvasir.proto.v1.RemoveMachineRequest;
+import io.kvasir.proto.v1.RevokeJoinTokensRequest;
+import io.kvasir.proto.v1.RotateAuthorityRequest;
+import io.kvasir.proto.v1.SetSharedNamesRequest;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The kvasir.v1.Machines service for operators, and the kvasir.internal.v1.Enrollment service for
+/// agents.
+public final class MachinesService extends MachinesGrpc.MachinesImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(MachinesService.class);
+    private static final int SHARED_NAMES_MAX = 16;
+
+    private final Supplier<Fleet> fleet;
+    private final LeaderGate gate;
+    private final CommandLog commands;
+    private final Optional<Signer> signer;
+    private final SecureRandom random = new SecureRandom();
+
+    /// The last version for which each machine needed no update.
+    private final Map<String, Long> applied = new ConcurrentHashMap<>();
+
+    /// @param signer empty in a separate control plane
+    public MachinesService(
+            Supplier<Fleet> fleet, LeaderGate gate, CommandLog commands, Optional<Signer> signer) {
+        this.fleet = fleet;
+        this.gate = gate;
+        this.commands = commands;
+        this.signer = signer;
+    }
+
+    @Override
+    public void listMachines(ListMachinesRequest request, StreamObserver<MachineList> reply) {
+        Calls.respond(reply, () -> list(current()));
+    }
+
+    @Override
+    public void removeMachine(RemoveMachineRequest request, StreamObserver<MachineList> reply) {
+        respond(reply, now -> now.removing(request.getId(), request.getImmediately()));
+    }
+
+    @Override
+    public void createJoinToken(
+            CreateJoinTokenRequest request, StreamObserver<CreateJoinTokenResponse> reply) {
+        byte[] secret = new byte[JoinTokens.SECRET_BYTES];
+        random.nextBytes(secret);
+        Calls.respond(
+                reply,
+                () -> {
+                    Fleet after =
+                            change(now ->
+                                    JoinTokens.adding(
+                                            now.registry(),
+                                            secret,
+                                            request.getValidSeconds(),
+                                            time(now)));
+                    return CreateJoinTokenResponse.newBuilder()
+                            .setToken(JoinTokens.text(after, secret))
+                            .build();
+                });
+    }
+
+    @Override
+    public void revokeJoinTokens(
+            RevokeJoinTokensRequest request, StreamObserver<MachineList> reply) {
+        respond(reply, now -> now.registry().changed(StoredRegistry.Builder::clearTokens));
+    }
+
+    @Override
+    public void setSharedNames(SetSharedNamesRequest request, StreamObserver<MachineList> reply) {
+        respond(reply, now -> withNames(now.registry(), request.getNamesList()));
+    }
+
+    private Registry withNames(Registry registry, List<String> names) {
+        if (names.size() > SHARED_NAMES_MAX) {
+            throw new InvalidArgumentException(
+                    names.size() + " names are given; the limit is " + SHARED_NAMES_MAX);
+        }
+        signer().requireHosts(names);
+        return registry.changed(
+                next -> next.getMembersBuilder().clearSharedNames().addAllSharedNames(names));
+    }
+
+    @Override
+    public void rotateAuthority(RotateAuthorityRequest request, StreamObserver<MachineList> reply) {
+        respond(reply, now -> rotated(now.registry(), request.getFinish()));
+    }
+
+    private Registry rotated(Registry registry, boolean finish) {
+        if (registry.members().getAuthoritiesCount() > 1) {
+            return finish ? registry.withNextAuthority() : registry;
+        }
+        if (finish) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "no rotation is in progress: it has finished, or a machine's removal has canceled it");
+        }
+        return registry.changed(signer()::addAuthority);
+    }
+
+    public BindableService enrollment() {
+        return new EnrollmentGrpc.EnrollmentImplBase() {
+            @Override
+            public void admit(AdmitRequest request, StreamObserver<MemberUpdate> reply) {
+                Calls.respond(reply, () -> admitted(request));
+            }
+
+            @Override
+            public void refresh(RefreshRequest request, StreamObserver<MemberUpdate> reply) {
+                Calls.respond(reply, () -> refreshed(request));
+            }
+        };
+    }
+
+    private MemberUpdate admitted(AdmitRequest request) throws InterruptedException {
+        String signingRequest = request.getSigningRequest();
+        Fleet after =
+                change(now -> {
+                    JoinTokens.require(now.registry(), request.getSecret(), time(now));
+                    signer().requireHosts(List.of(request.getAddress().getHost()));
+                    return Admissions.admitting(
+                            now, request, signer().keyOf(signingRequest), time(now));
+                });
+        Machine machine = member(after, signingRequest);
+        LOG.info(
+                "{} has joined at {}, from {}",
+                machine.getId(),
+                Admissions.agent(machine.getAddress()),
+                request.getSource());
+        return MemberUpdate.newBuilder()
+                .setMembers(after.registry().members())
+                .setCertificate(
+                        signer().sign(after.registry(), machine, signingRequest, time(after)))
+                .build();
+    }
+
+    private MemberUpdate refreshed(RefreshRequest request) throws InterruptedException {
+        if (request.hasSeed()) {
+            seed(request);
+        }
+        Fleet now = current();
+        MemberList members = now.registry().members();
+        MemberUpdate.Builder update = MemberUpdate.newBuilder();
+        if (request.getVersion() != members.getVersion()) {
+            update.setMembers(members);
+        }
+        Optional<Machine> caller = now.registry().machine(request.getId()).filter(Fleet::isMember);
+        if (caller.isPresent() && knowsTime(now)) {
+            if (!signer().isCurrent(members, caller.get(), request.getCertificate(), time(now))) {
+                String signingRequest = request.getSigningRequest();
+                update.setCertificate(
+                        signer().sign(
+                                        now.registry(),
+                                        member(now, signingRequest),
+                                        signingRequest,
+                                        time(now)));
+            } else {
+                applied.put(request.getId(), request.getVersion());
+            }
+        }
+        return update.build();
+    }
+
+    /// Only an empty control plane takes a seed, and only from the machine that is its sole voter.
+    private void seed(RefreshRequest request) throws InterruptedException {
+        Fleet now = fleet.get();
+        if (signer.isPresent()
+                && !now.registry().exists()
+                && now.voters().equals(List.of(request.getId()))) {
+            Calls.run(
+                    commands,
+                    gate,
+                    new Command.ReplaceRegistry(0, new Registry(request.getSeed())));
+        }
+    }
+
+    private Machine member(Fleet now, String signingRequest) {
+        return Admissions.withKey(now.registry().members(), signer().keyOf(signingRequest))
+                .filter(Fleet::isMember)
+                .orElseThrow(() ->
+                        new RequestFailedException(
+                                ErrorCode.PERMISSION_DENIED, "the key is not that of a member"));
+    }
+
+    private void respond(StreamObserver<MachineList> reply, Function<Fleet, Registry> change) {
+        Calls.respond(reply, () -> list(change(change)));
+    }
+
+    /// A concurrent change fails this one as `REJECTED`, which callers retry.
+    private Fleet change(Function<Fleet, Registry> change) throws InterruptedException {
+        Fleet before = current();
+        Registry next = change.apply(before);
+        if (!next.equals(before.registry())) {
+            Calls.run(
+                    commands, gate, new Command.ReplaceRegistry(before.registry().version(), next));
+        }
+        return new Fleet(next, before.snapshot(), before.voters(), before.running());
+    }
+
+    private Fleet current() throws InterruptedException {
+        var _ = signer();
+        gate.passReadBarrier();
+        Fleet now = fleet.get();
+        if (!now.registry().exists()) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE,
+                    "the control plane knows no machines; if it has lost its data, see `kvasir machine recover --help`");
+        }
+        return now;
+    }
+
+    private Signer signer() {
+        return signer.orElseThrow(() ->
+                new RequestFailedException(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "this cluster has separate servers; only `kvasir start` manages machines"));
+    }
+
+    private MachineList list(Fleet now) {
+        Registry registry = now.registry();
+        MachineList.Builder list =
+                MachineList.newBuilder()
+                        .addAllSharedNames(registry.members().getSharedNamesList())
+                        .addAllAuthorities(registry.members().getAuthoritiesList())
+                        .setTokens(JoinTokens.valid(registry, bestTime(now)).size());
+        for (Machine each : registry.machines()) {
+            list.addMachines(
+                    now.status(each)
+                            .setUpToDate(
+                                    applied.getOrDefault(each.getId(), 0L) == registry.version()));
+        }
+        return list.build();
+    }
+
+    /// With fewer than three nodes, no median is better than the leader's clock.
+    private static boolean knowsTime(Fleet now) {
+        return now.snapshot().state().nodes().size() < 3
+                || ClusterTime.of(now.snapshot()).isPresent();
+    }
+
+    private static Instant time(Fleet now) {
+        if (!knowsTime(now)) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE, "the new leader does not know the cluster's time yet");
+        }
+        return bestTime(now);
+    }
+
+    private static Instant bestTime(Fleet now) {
+        return ClusterTime.of(now.snapshot())
+                .map(time -> Instant.ofEpochMilli(time.ms()))
+                .orElse(now.snapshot().now());
+    }
+}

@@ -1,0 +1,88 @@
+package io.kvasir.control.state;
+
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.proto.v1.MachineStatus.State;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The machines, join tokens and authorities of a cluster that `kvasir start` runs.
+public record Registry(StoredRegistry stored) {
+    /// The registry of any other cluster.
+    public static final Registry NONE = new Registry(StoredRegistry.getDefaultInstance());
+
+    public boolean exists() {
+        return version() > 0;
+    }
+
+    public long version() {
+        return members().getVersion();
+    }
+
+    public MemberList members() {
+        return stored.getMembers();
+    }
+
+    public List<Machine> machines() {
+        return members().getMachinesList();
+    }
+
+    public Optional<Machine> machine(String id) {
+        return machines().stream().filter(each -> each.getId().equals(id)).findFirst();
+    }
+
+    /// Whether a node may receive replicas. Single copies stay with the single control plane, so
+    /// that the cluster depends on one machine instead of two.
+    public boolean mayHoldData(NodeId node, int replicationFactor) {
+        return !exists()
+                || machine(node.value())
+                        .filter(each -> each.getState() == State.ACTIVE)
+                        .filter(each -> replicationFactor > 1 || each.getAppointment() > 0)
+                        .isPresent();
+    }
+
+    /// The next version.
+    public Registry changed(Consumer<StoredRegistry.Builder> change) {
+        StoredRegistry.Builder next = stored.toBuilder();
+        change.accept(next);
+        next.getMembersBuilder().setVersion(version() + 1);
+        return new Registry(next.build());
+    }
+
+    /// The next version, with a changed machine.
+    public Registry with(Machine.Builder machine) {
+        return changed(next -> replace(next, machine));
+    }
+
+    /// The next version, without the machine's key and the unused secrets that it may know.
+    public Registry revoking(Machine machine) {
+        return changed(next -> {
+            replace(next, machine.toBuilder().setState(State.REMOVED));
+            keepOnlyAuthority(next, 0);
+        });
+    }
+
+    /// The next version, in which the second authority has replaced the first.
+    public Registry withNextAuthority() {
+        return changed(next -> keepOnlyAuthority(next, 1));
+    }
+
+    private void keepOnlyAuthority(StoredRegistry.Builder next, int index) {
+        next.clearTokens().clearAuthorityKeys().addAuthorityKeys(stored.getAuthorityKeys(index));
+        next.getMembersBuilder().clearAuthorities().addAuthorities(members().getAuthorities(index));
+    }
+
+    private void replace(StoredRegistry.Builder next, Machine.Builder machine) {
+        next.getMembersBuilder()
+                .setMachines(machines().indexOf(machine(machine.getId()).orElseThrow()), machine);
+    }
+
+    /// Omits the secrets.
+    @Override
+    public String toString() {
+        return "registry version " + version();
+    }
+}
