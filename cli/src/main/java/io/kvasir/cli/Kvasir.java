@@ -14,6 +14,8 @@ import io.kvasir.cli.item.ItemCommand;
 import io.kvasir.cli.item.SqlCommand;
 import io.kvasir.cli.local.LinkCommand;
 import io.kvasir.cli.local.LocalCommand;
+import io.kvasir.cli.machine.MachineCommand;
+import io.kvasir.cli.machine.StartCommand;
 import io.kvasir.cli.server.ControlPlaneCommand;
 import io.kvasir.cli.server.NodeCommand;
 import io.kvasir.cli.server.RouterCommand;
@@ -63,6 +65,8 @@ public final class Kvasir {
 
     static {
         COMMANDS.put("dev", DevCommand.class);
+        COMMANDS.put("start", StartCommand.class);
+        COMMANDS.put("machine", MachineCommand.class);
         COMMANDS.put("local", LocalCommand.class);
         COMMANDS.put("link", LinkCommand.class);
         COMMANDS.put("control-plane", ControlPlaneCommand.class);

@@ -20,7 +20,7 @@ class TestTiersTest {
                     String.join(
                             "|",
                             "\\bnew (ProcessBuilder|RatisReplicationServer|VerifyRun|Mutations)\\(",
-                            "\\b(RunningCluster|RunningRegions|StorageNode|ControlPlane)(\\.|::)start",
+                            "\\b(RunningCluster|RunningMachine|RunningRegions|StorageNode|ControlPlane)(\\.|::)start",
                             "\\b(ChildProcess\\.start|OwnCluster\\.create|Shell\\.run)\\(",
                             "\\b(EphemeralCluster\\.builder|KvasirExtension[.(])",
                             "\\.startWith\\(",

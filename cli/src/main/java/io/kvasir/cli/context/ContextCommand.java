@@ -9,6 +9,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.model.error.InvalidArgumentException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -168,21 +169,27 @@ public final class ContextCommand {
                                                         + " HOST:PORT")
                                                 .formatted(
                                                         wanted, wanted, known.endpoints(wanted))));
+        export(
+                programs,
+                known.region(wanted),
+                known.security(wanted).file(ClientSecurity.Part.AUTHORITY));
+        return 0;
+    }
+
+    /// Prints the variables of the AWS SDKs as shell commands.
+    public void export(DynamoDb programs, Optional<String> ownRegion, Optional<Path> trusted) {
         export("AWS_ENDPOINT_URL_DYNAMODB", programs.address());
         export("AWS_ENDPOINT_URL_DYNAMODB_STREAMS", programs.address());
         export("AWS_ACCESS_KEY_ID", programs.accessKeyId());
         export("AWS_SECRET_ACCESS_KEY", programs.secretAccessKey());
         // The AWS CLI and the SDKs require a region, but read different variables.
-        String region = known.region(wanted).orElse(REGION);
+        String region = ownRegion.orElse(REGION);
         export("AWS_DEFAULT_REGION", region);
         export("AWS_REGION", region);
-        known.security(wanted)
-                .file(ClientSecurity.Part.AUTHORITY)
-                .ifPresent(authority -> {
-                    export("AWS_CA_BUNDLE", authority.toString());
-                    export("NODE_EXTRA_CA_CERTS", authority.toString());
-                });
-        return 0;
+        trusted.ifPresent(authority -> {
+            export("AWS_CA_BUNDLE", authority.toString());
+            export("NODE_EXTRA_CA_CERTS", authority.toString());
+        });
     }
 
     private void export(String variable, String value) {

@@ -4,6 +4,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.WebIdentity;
+import io.kvasir.launcher.machine.MachineDirectory;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsFiles;
 import java.nio.file.Path;
@@ -85,6 +86,19 @@ public record ClientSecurity(Map<Part, String> parts) {
                             .formatted(Part.TLS.variable, parts.get(Part.TLS)));
         }
         return new ClientSecurity(parts);
+    }
+
+    /// The settings with which the owner of a machine's directory calls its router.
+    public static ClientSecurity ofOwner(MachineDirectory machine) {
+        Map.Entry<String, String> key = machine.ownerKey();
+        return new ClientSecurity(
+                Map.of(
+                        Part.AUTHORITY,
+                        machine.authorities().toString(),
+                        Part.ACCESS_KEY,
+                        key.getKey(),
+                        Part.SECRET,
+                        key.getValue()));
     }
 
     /// Keeps a child process from inheriting the variables that identify this command.

@@ -2,7 +2,9 @@ package io.kvasir.cli.option;
 
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.Endpoints;
+import io.kvasir.launcher.machine.MachineDirectory;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
@@ -50,7 +52,8 @@ public final class Connection {
             paramLabel = "HOST:PORT",
             description =
                     "gRPC addresses of one or more routers (default: the variable"
-                            + " KVASIR_ENDPOINT, else the current context, else 127.0.0.1:7400).")
+                            + " KVASIR_ENDPOINT, else the current context, else the machine that"
+                            + " `kvasir start` runs here, else 127.0.0.1:7400).")
     private @Nullable List<String> given;
 
     @Option(
@@ -95,6 +98,12 @@ public final class Connection {
         }
         Contexts contexts = stored.get();
         Optional<String> name = contexts.current();
+        MachineDirectory machine = MachineDirectory.usual(environment);
+        Optional<String> local = name.isPresent() ? Optional.empty() : machine.endpoint();
+        if (local.isPresent()) {
+            return new Destination(
+                    List.of(local.get()), security.or(ClientSecurity.ofOwner(machine)));
+        }
         return new Destination(
                 split(name.map(contexts::endpoints).orElse(ENDPOINT_DEFAULT)),
                 name.map(contexts::security).map(security::or).orElse(security));
@@ -148,7 +157,29 @@ public final class Connection {
     /// credentials.
     public KvasirClient openAt(String endpoint, Duration timeout) {
         ClientSecurity security = destination(System.getenv(), Contexts::ofUser).security();
+        if (ownedMachine().isPresent()) {
+            // The owner's key must not leave its machine.
+            var key =
+                    MachineDirectory.usual(System.getenv())
+                            .userKey("admin")
+                            .orElseThrow(() ->
+                                    new InvalidArgumentException(
+                                            "other routers need a user's key, and there is no user admin"));
+            security = security.with(new Credentials(key.getKey(), key.getValue()));
+        }
         return client(new Destination(List.of(endpoint), security), timeout);
+    }
+
+    /// The id of the local machine, if the command connects as its owner.
+    public Optional<String> ownedMachine() {
+        MachineDirectory machine = MachineDirectory.usual(System.getenv());
+        return destination(System.getenv(), Contexts::ofUser)
+                .security()
+                .credentials()
+                .map(Credentials::accessKeyId)
+                .filter(id ->
+                        machine.endpoint().isPresent() && id.equals(machine.ownerKey().getKey()))
+                .map(id -> id.replaceFirst("^owner-", ""));
     }
 
     private static KvasirClient client(Destination destination, Duration timeout) {

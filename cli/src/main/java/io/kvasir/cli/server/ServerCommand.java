@@ -22,7 +22,7 @@ import picocli.CommandLine.Unmatched;
 
 /// The base of the commands that run one server until shutdown. Settings come from a file, the
 /// environment and flags, in increasing precedence; each is printed with its source.
-abstract class ServerCommand<C> implements Callable<Integer> {
+public abstract class ServerCommand<C> implements Callable<Integer> {
     private static final String FLAG = "--";
     private static final Duration WARM_UP_MAX = Duration.ofMinutes(5);
 
@@ -92,7 +92,7 @@ abstract class ServerCommand<C> implements Callable<Integer> {
     }
 
     /// Parses `--key=value` and `--key value` as settings. The server validates the keys.
-    static Map<String, String> parsed(List<String> flags) {
+    public static Map<String, String> parsed(List<String> flags) {
         Map<String, String> parsed = new LinkedHashMap<>();
         for (int i = 0; i < flags.size(); i++) {
             String flag = flags.get(i);

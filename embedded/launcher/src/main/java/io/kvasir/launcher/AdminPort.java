@@ -3,6 +3,7 @@ package io.kvasir.launcher;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,8 +11,10 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -23,7 +26,8 @@ import javax.net.ssl.TrustManager;
 /// A client of a local server's HTTP port, for readiness checks and metrics.
 ///
 /// @param settings of the server, for the certificates to trust
-record AdminPort(URI address, SettingsFile settings) {
+/// @param logsIn whether requests carry the key in `dynamodb-credentials`
+record AdminPort(URI address, SettingsFile settings, boolean logsIn) {
     private static final Duration TLS_POLL_INTERVAL = Duration.ofMillis(250);
     private static final int PROBE_MILLIS = 2000;
     private static final int METRICS_MILLIS = 20_000;
@@ -79,6 +83,22 @@ record AdminPort(URI address, SettingsFile settings) {
                 isSecure()
                         ? secure(url, settings.load(Map.of()))
                         : (HttpURLConnection) url.toURL().openConnection();
+        if (logsIn) {
+            settings.find("dynamodb-credentials")
+                    .map(Path::of)
+                    .map(CredentialsFile::read)
+                    .orElse(Map.of())
+                    .forEach((id, secret) ->
+                            connection.setRequestProperty(
+                                    "Authorization",
+                                    "Basic "
+                                            + Base64.getEncoder()
+                                                    .encodeToString(
+                                                            (id + ":" + secret)
+                                                                    .getBytes(
+                                                                            StandardCharsets
+                                                                                    .UTF_8))));
+        }
         connection.setConnectTimeout(timeoutMillis);
         connection.setReadTimeout(timeoutMillis);
         return connection;

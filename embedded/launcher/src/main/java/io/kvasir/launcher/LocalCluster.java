@@ -3,6 +3,7 @@ package io.kvasir.launcher;
 import static io.kvasir.launcher.SettingsFile.quoted;
 
 import io.kvasir.archive.store.ArchiveLocation;
+import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.file.DirectoryContent;
@@ -18,9 +19,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// A cluster stored in one directory, with a subdirectory for each server. These directories are
@@ -68,6 +71,33 @@ public final class LocalCluster {
         return open(directory);
     }
 
+    /// Writes the options of a new cluster of `kvasir start`. The caller makes the machines join.
+    ///
+    /// @param portSettings the names of a machine's ports
+    public static LocalCluster ofMachines(
+            Path directory, int count, List<String> portSettings, LoopbackPorts ports) {
+        LocalCluster cluster =
+                new LocalCluster(directory.toAbsolutePath().normalize(), new LinkedHashMap<>());
+        for (int i = 1; i <= count; i++) {
+            String name = ServerProcess.MACHINE + "-" + i;
+            SequencedMap<String, String> settings =
+                    new TreeMap<>(
+                            Map.of(
+                                    "host",
+                                    LocalLayout.HOST,
+                                    "http-tls",
+                                    "require",
+                                    "client-tls",
+                                    "require"));
+            portSettings.forEach(port -> settings.put(port, Integer.toString(ports.next())));
+            TrialSettings.limitMemory(settings);
+            writeSettings(cluster.directory.resolve(name), settings);
+            cluster.servers.put(
+                    name, new ServerProcess(name, Role.NODE, cluster.directory.resolve(name)));
+        }
+        return cluster;
+    }
+
     private static void writeSettings(Path directory, SequencedMap<String, String> settings) {
         // A router stores only its cached partition map.
         boolean stateless = directory.getFileName().toString().startsWith(Role.ROUTER.command());
@@ -98,7 +128,9 @@ public final class LocalCluster {
     }
 
     public List<ServerProcess> servers(Role role) {
-        return servers.values().stream().filter(server -> server.role() == role).toList();
+        return servers.values().stream()
+                .filter(server -> server.role() == role || server.isMachine())
+                .toList();
     }
 
     /// @throws InvalidArgumentException if no server has that name

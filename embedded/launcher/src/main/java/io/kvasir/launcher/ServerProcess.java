@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// One server of a local cluster: a directory with its settings, data, log and PID file, and its
 /// process, if it is running.
@@ -45,6 +47,7 @@ public final class ServerProcess {
     }
 
     static final String DATA = "data";
+    static final String MACHINE = "machine";
     private static final String READY = "/readyz";
     private static final String READY_REPLICAS = "/readyz/replicas";
     private static final int LOG_TAIL_CHARS = 2000;
@@ -73,6 +76,11 @@ public final class ServerProcess {
 
     public Role role() {
         return role;
+    }
+
+    /// Whether this node is a machine of `kvasir start`, and so has the other roles too.
+    public boolean isMachine() {
+        return name.startsWith(MACHINE);
     }
 
     /// Sets the configuration for all later starts through this object.
@@ -154,7 +162,10 @@ public final class ServerProcess {
 
     private long startChild() throws IOException {
         List<String> command = new ArrayList<>(launch.prefix());
-        command.addAll(launch.build().command(javaOptions()));
+        command.addAll(
+                isMachine()
+                        ? launch.build().toolCommand(javaOptions())
+                        : launch.build().command(javaOptions()));
         command.addAll(arguments());
         ProcessBuilder builder = process.builder(command);
         // Settings come from the file: an inherited variable would apply to all servers.
@@ -162,6 +173,9 @@ public final class ServerProcess {
                 .keySet()
                 .removeIf(name -> name.startsWith("KVASIR_") && !name.startsWith("KVASIR_LOG_"));
         builder.environment().putAll(launch.environment());
+        if (isMachine()) {
+            builder.environment().put("KVASIR_DATA", data().toString());
+        }
         return builder.start().pid();
     }
 
@@ -190,6 +204,14 @@ public final class ServerProcess {
     }
 
     private List<String> arguments() {
+        if (isMachine()) {
+            // A machine has no settings file. The keys left out tell this process how to call it.
+            Stream<String> flags =
+                    settings.load(Map.of()).givenKeys().stream()
+                            .filter(key -> !key.matches("data|.*tls.*|dynamodb-credentials"))
+                            .map(key -> "--" + key + "=" + setting(key));
+            return Stream.concat(Stream.of(Build.MAIN_CLASS, "start"), flags).toList();
+        }
         return List.of(Build.MAIN_CLASS, role.command(), "--config", settings().toString());
     }
 
@@ -232,7 +254,7 @@ public final class ServerProcess {
     }
 
     private AdminPort admin() {
-        return new AdminPort(url("http-port", "http-tls"), settings);
+        return new AdminPort(url("http-port", "http-tls"), settings, isMachine());
     }
 
     /// Changes or adds a value in the settings file, for the next start.

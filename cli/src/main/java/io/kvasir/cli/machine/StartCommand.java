@@ -1,0 +1,187 @@
+package io.kvasir.cli.machine;
+
+import io.kvasir.cli.option.ClientSecurity;
+import io.kvasir.cli.server.LibraryLogs;
+import io.kvasir.cli.server.ServerCommand;
+import io.kvasir.cli.server.ShutdownHook;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.launcher.machine.MachineDirectory;
+import io.kvasir.launcher.machine.MachineSettings;
+import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.launcher.machine.RunningMachine;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.JoinToken;
+import io.kvasir.runtime.lifecycle.ProcessEnd;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
+
+/// The `start` command, which runs one machine of a secured cluster.
+@Command(
+        name = "start",
+        description = {
+            "Run this machine of a secured cluster: a new one, or with --join an existing one.",
+            "Later starts remember all options and need no token. Ports and the servers' settings can be given as --KEY=VALUE; see docs/MACHINES.md."
+        },
+        mixinStandardHelpOptions = true)
+public final class StartCommand implements Callable<Integer> {
+    private static final int TOKEN_BYTES_MAX = 4096;
+
+    private final Screen screen;
+
+    @Option(
+            names = "--join",
+            paramLabel = "TOKEN",
+            defaultValue = "${env:KVASIR_JOIN}",
+            description =
+                    "A token from `kvasir machine token`. Other users of this machine can read arguments, so prefer --join-file or the variable KVASIR_JOIN.")
+    private @Nullable String token;
+
+    @Option(
+            names = "--join-file",
+            paramLabel = "FILE",
+            defaultValue = "${env:KVASIR_JOIN_FILE}",
+            description = "A file with the token.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description =
+                    "The data directory (default: the variable KVASIR_DATA, else /var/lib/kvasir/machine if that can be written, else ~/.local/share/kvasir/machine).")
+    private @Nullable Path data;
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            defaultValue = "${env:KVASIR_HOST}",
+            description =
+                    "The name or address at which other machines reach this one. It cannot change later (default: detected).")
+    private @Nullable String host;
+
+    @Option(
+            names = "--memory",
+            paramLabel = "SIZE",
+            defaultValue = "${env:KVASIR_MEMORY}",
+            description =
+                    "The memory to use, such as 8GB (default: half of the machine's, or a container's limit).")
+    private @Nullable String memory;
+
+    @Unmatched private List<String> others = new ArrayList<>();
+
+    public StartCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        MachineDirectory usual = MachineDirectory.usual(System.getenv());
+        MachineDirectory directory = data == null ? usual : new MachineDirectory(data);
+        boolean isNew = !directory.isMember();
+        Optional<JoinToken> join = token(isNew);
+        Map<String, String> flags = flags();
+        if (data != null && !usual.linkTo(directory)) {
+            screen.warn(
+                    "other commands and later starts need: export "
+                            + MachineDirectory.VARIABLE
+                            + "="
+                            + directory.path());
+        }
+        LibraryLogs.join();
+        ProcessEnd.watchThreads();
+        RunningMachine machine = RunningMachine.start(directory, flags, join);
+        try (var _ = new ShutdownHook(machine::requestStop);
+                machine) {
+
+            if (machine.awaitReady()) {
+                greet(machine.id(), directory, isNew && join.isEmpty());
+            }
+            if (machine.awaitEnd()) {
+                screen.out()
+                        .println(
+                                machine.id()
+                                        + " was removed from the cluster; erase "
+                                        + directory.path());
+            }
+        }
+        return 0;
+    }
+
+    private Map<String, String> flags() {
+        if (others.stream().anyMatch(each -> each.startsWith(JoinTokens.PREFIX))) {
+            throw new InvalidArgumentException("a token must follow --join");
+        }
+        Map<String, String> flags = ServerCommand.parsed(others);
+        Optional.ofNullable(host).ifPresent(value -> flags.put("host", value));
+        Optional.ofNullable(memory).ifPresent(value -> flags.put("memory", value));
+        return flags;
+    }
+
+    /// A member's token file may be gone. For a new machine, a blank token must not found a
+    /// cluster.
+    private Optional<JoinToken> token(boolean isNew) throws IOException {
+        if (token != null && tokenFile != null) {
+            throw new InvalidArgumentException("pass only one of --join and --join-file");
+        }
+        String text = token;
+        if (tokenFile != null && (isNew || Files.exists(tokenFile))) {
+            try (InputStream in = Files.newInputStream(tokenFile)) {
+                text = new String(in.readNBytes(TOKEN_BYTES_MAX), StandardCharsets.UTF_8);
+            }
+        }
+        return Optional.ofNullable(text)
+                .filter(each -> isNew || !each.isBlank())
+                .map(JoinTokens::parse);
+    }
+
+    private void greet(String id, MachineDirectory directory, boolean isFounder) {
+        MachineSettings settings = MachineSettings.stored(directory);
+        // Any other output may be a log.
+        String join = isFounder && screen.isTerminal() ? firstToken(directory) : "";
+        screen.out()
+                .printf(
+"""
+
+%s is ready, with its data in %s
+  DynamoDB       https://%s:%d
+  gRPC           %3$s:%d
+  Use it here    kvasir cluster health
+  Use an AWS SDK eval "$(kvasir machine env)"
+  Add a machine  kvasir start --join %s
+
+""",
+                        id,
+                        directory.path(),
+                        settings.host(),
+                        settings.port(Port.DYNAMODB),
+                        settings.port(Port.GRPC),
+                        join.isEmpty() ? "TOKEN, with a token from: kvasir machine token" : join);
+    }
+
+    private static String firstToken(MachineDirectory directory) {
+        try (KvasirClient client =
+                ClientSecurity.ofOwner(directory)
+                        .applyTo(KvasirClient.builder())
+                        .endpoints(directory.endpoint().stream().toList())
+                        .build()) {
+            return client.admin().machines().createJoinToken(Duration.ofHours(1));
+        } catch (KvasirException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package io.kvasir.launcher.machine;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.EnrollmentGrpc;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MemberUpdate;
+import io.kvasir.proto.internal.v1.RefreshRequest;
+import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.routing.ControlPlaneCalls;
+import io.kvasir.runtime.tls.MemberTls;
+import io.kvasir.runtime.tls.PortConnections;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The keeper of a machine's member list and certificate. One thread at a time calls it.
+final class Agent implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+
+    private final MachineDirectory directory;
+    private final MemberTls tls;
+    private final Machine self;
+    private final String signingRequest;
+    private final ControlPlaneCalls leader;
+    private final AgentPort port;
+    private Members members;
+    private String certificate;
+
+    /// The version that came from the leader and is on the disk; 0 makes the leader send its list.
+    private long confirmed;
+
+    private String loggedProblem = "";
+
+    Agent(
+            MachineDirectory directory,
+            MachineSettings settings,
+            MemberTls tls,
+            PortConnections connections)
+            throws IOException {
+        this.directory = directory;
+        this.tls = tls;
+        self = directory.self();
+        members = new Members(directory.members());
+        signingRequest = directory.text(MachineDirectory.REQUEST);
+        certificate = directory.text(MachineDirectory.CERTIFICATE);
+        tls.admit(members.keys());
+        leader = new ControlPlaneCalls(List.of(settings.local(Port.AGENT)), tls.credentials());
+        port =
+                new AgentPort(
+                        new InetSocketAddress(settings.bind(), settings.port(Port.AGENT)),
+                        tls,
+                        members,
+                        leader,
+                        connections);
+    }
+
+    Members members() {
+        return members;
+    }
+
+    /// Empty once the machine has been removed.
+    Optional<Machine> self() {
+        return members.withKey(self.getKey());
+    }
+
+    /// Catches up with the peers before any server starts.
+    ///
+    /// @throws InvalidArgumentException if the machine may not run
+    void catchUp() {
+        List<Members> peers = members.ofPeers(self.getKey(), tls);
+        Optional<Members> rival = peers.stream().filter(members::isContestedBy).findAny();
+        if (rival.isPresent() && !members.hasLeader(tls)) {
+            throw members.conflictWith(rival.get());
+        }
+        follow(peers);
+        if (self().isEmpty()) {
+            throw new InvalidArgumentException(
+                    self.getId()
+                            + " was removed from its cluster; to join again, empty "
+                            + directory.path());
+        }
+    }
+
+    /// @return whether the leader has responded
+    boolean refresh() {
+        try {
+            MemberUpdate update =
+                    leader.repeat(EnrollmentGrpc.getRefreshMethod(), request(), LEADER_TIMEOUT);
+            Members next = new Members(update.getMembers());
+            if (update.hasMembers() && !next.isRelatedTo(members)) {
+                warn(
+                        "The leader and this machine disagree about a recovery; see `kvasir machine recover --help`");
+                return false;
+            }
+            if (update.hasMembers() && adopt(next)) {
+                confirmed = next.version();
+            }
+            if (!update.getCertificate().isEmpty()) {
+                install(update.getCertificate());
+            } else if (confirmed != 0) {
+                loggedProblem = "";
+            }
+            return true;
+        } catch (RequestFailedException e) {
+            if (loggedProblem.isEmpty()) {
+                warn("No leader renews the member list and the certificate: " + e.getMessage());
+            }
+            follow(members.ofPeers(self.getKey(), tls));
+        } catch (IOException | UncheckedIOException | CertificateException e) {
+            warn("Cannot renew the certificate: " + e);
+        }
+        return false;
+    }
+
+    private RefreshRequest request() throws IOException {
+        RefreshRequest.Builder request =
+                RefreshRequest.newBuilder()
+                        .setId(self.getId())
+                        .setVersion(confirmed)
+                        .setCertificate(certificate)
+                        .setSigningRequest(signingRequest);
+        if (directory.has(MachineDirectory.SEED)) {
+            request.setSeed(StoredRegistry.parseFrom(directory.bytes(MachineDirectory.SEED)));
+        }
+        return request.build();
+    }
+
+    private void follow(List<Members> peers) {
+        Members next = members.updatedFrom(peers);
+        if (!next.equals(members)) {
+            adopt(next);
+        } else if (!peers.isEmpty() && peers.getLast().version() > members.version()) {
+            warn(
+                    "Some members have a newer list; if no leader responds, copy the file `members` from one");
+        }
+    }
+
+    /// Applies a list even if the disk is full. A removed machine keeps its files as they are.
+    ///
+    /// @return whether the list is stored
+    private boolean adopt(Members next) {
+        members = next;
+        confirmed = 0;
+        if (self().isEmpty()) {
+            return false;
+        }
+        tls.admit(next.keys());
+        port.publish(next);
+        try {
+            directory.store(next.list());
+            tls.material().reload();
+            return true;
+        } catch (IOException | UncheckedIOException e) {
+            warn("Cannot store the member list: " + e);
+            return false;
+        }
+    }
+
+    private void install(String renewed) throws IOException, CertificateException {
+        if (isValid(certificate) && !isValid(renewed)) {
+            warn(
+                    "Keeping the certificate, because this machine's clock differs from the cluster's");
+            return;
+        }
+        directory.write(MachineDirectory.CERTIFICATE, renewed);
+        tls.material().reload();
+        certificate = renewed;
+    }
+
+    private static boolean isValid(String pem) throws CertificateException {
+        var parsed =
+                (X509Certificate)
+                        CertificateFactory.getInstance("X.509")
+                                .generateCertificate(ByteString.copyFromUtf8(pem).newInput());
+        Instant now = Instant.now();
+        return now.isAfter(parsed.getNotBefore().toInstant())
+                && now.isBefore(parsed.getNotAfter().toInstant());
+    }
+
+    private void warn(String problem) {
+        if (!problem.equals(loggedProblem)) {
+            LOG.warn("{}", problem);
+            loggedProblem = problem;
+        }
+    }
+
+    @Override
+    public void close() {
+        port.close();
+        leader.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.kvasir.launcher.machine;
+
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.JoinToken;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The detection and check of the address at which other machines reach this one.
+final class HostAddress {
+    /// Bridges to local containers and virtual machines.
+    private static final Pattern INTERNAL =
+            Pattern.compile("(docker|br-|veth|virbr|cni|podman|lx[cd]br).*");
+
+    private HostAddress() {}
+
+    /// The address that routes to the cluster, or without a token the machine's only one.
+    static String find(Optional<JoinToken> token) throws SocketException {
+        for (JoinToken.Contact contact : token.map(JoinToken::getContactsList).orElse(List.of())) {
+            // Connecting a datagram socket only looks up the route.
+            try (DatagramSocket probe = new DatagramSocket()) {
+                probe.connect(new InetSocketAddress(host(contact), 1));
+                if (probe.getLocalAddress() instanceof Inet4Address own
+                        && !own.isAnyLocalAddress()) {
+                    return own.getHostAddress();
+                }
+            } catch (SocketException noRoute) {
+                // Another contact may have one.
+            }
+        }
+        List<String> found = new ArrayList<>();
+        for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+            if (each.isUp() && !each.isLoopback() && !INTERNAL.matcher(each.getName()).matches()) {
+                each.inetAddresses()
+                        .filter(own -> own instanceof Inet4Address && !own.isLinkLocalAddress())
+                        .forEach(own -> found.add(own.getHostAddress()));
+            }
+        }
+        return only(found);
+    }
+
+    static String only(List<String> found) {
+        if (found.size() != 1) {
+            throw new InvalidArgumentException(
+                    "this machine has "
+                            + (found.isEmpty()
+                                    ? "no IPv4 network"
+                                    : "the addresses " + String.join(", ", found))
+                            + "; pass --host with the name or address at which other machines reach it");
+        }
+        return found.getFirst();
+    }
+
+    static String host(JoinToken.Contact contact) {
+        return contact.getAddress().replaceFirst(":\\d+$", "");
+    }
+
+    static boolean isLoopback(String host) {
+        return host.equals("localhost") || host.matches("127(\\.\\d+){3}");
+    }
+
+    /// A host cannot be corrected later, so a typing error must not get into the cluster.
+    static void requireOwn(String host) throws SocketException {
+        InetAddress address = new InetSocketAddress(host, 0).getAddress();
+        if (address == null
+                || !(address.isLoopbackAddress()
+                        || NetworkInterface.getByInetAddress(address) != null)) {
+            throw new InvalidArgumentException(
+                    "--host "
+                            + host
+                            + " is not an address of this machine; if it is forwarded here, add --bind 0.0.0.0");
+        }
+    }
+}

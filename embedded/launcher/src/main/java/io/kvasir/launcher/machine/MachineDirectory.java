@@ -1,0 +1,285 @@
+package io.kvasir.launcher.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.control.machine.Admissions;
+import io.kvasir.launcher.DirectoryLock;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.tls.TlsFiles;
+import io.kvasir.replication.disk.DurableFiles;
+import io.kvasir.router.app.Router;
+import io.kvasir.router.auth.CredentialsFile;
+import io.kvasir.runtime.file.DirectoryContent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The data directory of a machine, which only its owner can enter. Each file is replaced
+/// atomically and durably.
+public record MachineDirectory(Path path) {
+    public static final String VARIABLE = "KVASIR_DATA";
+    private static final Path SYSTEM = Path.of("/var/lib/kvasir");
+
+    static final String FLAGS = "flags";
+    static final String KEY = "machine.key";
+    static final String REQUEST = "machine.csr";
+    static final String CERTIFICATE = "machine.crt";
+    static final String AUTHORITIES = "ca.crt";
+
+    /// The member list. The machine is a member from the moment that it exists.
+    static final String MEMBERS = "members";
+
+    /// The first registry, until the control plane has it.
+    static final String SEED = "seed";
+
+    /// Marks a directory that must never found a cluster.
+    static final String JOINING = "joining";
+
+    static final String OWNER = "owner.key";
+
+    /// The router's local gRPC address, while the machine runs.
+    static final String ENDPOINT = "endpoint";
+
+    static final String NODE = "node";
+    static final String MAP = "map";
+
+    /// What an interrupted first start, or a new file system, may have left.
+    private static final Set<String> WITHOUT_DATA =
+            Set.of(
+                    FLAGS,
+                    KEY,
+                    REQUEST,
+                    CERTIFICATE,
+                    AUTHORITIES,
+                    MEMBERS,
+                    SEED,
+                    JOINING,
+                    "lock",
+                    "lost+found");
+
+    public MachineDirectory {
+        path = path.toAbsolutePath().normalize();
+    }
+
+    /// The directory that applies without `--data`. The `kvasir` script finds it the same way.
+    public static MachineDirectory usual(Map<String, String> environment) {
+        String named = environment.getOrDefault(VARIABLE, "");
+        if (!named.isEmpty()) {
+            return new MachineDirectory(Path.of(named));
+        }
+        Path own =
+                Path.of(
+                        environment.getOrDefault("HOME", "/nonexistent"),
+                        ".local/share/kvasir/machine");
+        boolean isSystem =
+                !Files.exists(own, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(SYSTEM);
+        return new MachineDirectory(isSystem ? SYSTEM.resolve("machine") : own);
+    }
+
+    /// Creates the directory if needed, and locks it.
+    ///
+    /// @throws InvalidArgumentException if it holds other data, or belongs to another user
+    DirectoryLock open() throws IOException {
+        if (Files.isSymbolicLink(path) && !Files.exists(path)) {
+            throw new InvalidArgumentException(
+                    path
+                            + " links to the missing "
+                            + Files.readSymbolicLink(path)
+                            + "; mount its disk, or delete the link");
+        }
+        Files.createDirectories(path);
+        List<String> others =
+                names().stream()
+                        .filter(name -> !WITHOUT_DATA.contains(name.replaceFirst("^new-", "")))
+                        .toList();
+        if (!has(MEMBERS) && !others.isEmpty()) {
+            throw new InvalidArgumentException(
+                    path
+                            + " has other data ("
+                            + others.getFirst()
+                            + ") and no file `members`; use an empty --data directory");
+        }
+        String owner = Files.getOwner(has(MEMBERS) ? file(KEY) : path).getName();
+        if (has(MEMBERS)
+                && "root".equals(System.getProperty("user.name"))
+                && !owner.equals("root")) {
+            throw new InvalidArgumentException(
+                    path
+                            + " belongs to "
+                            + owner
+                            + ", who could not use root's files; run this with: sudo -u "
+                            + owner);
+        }
+        var mode = PosixFilePermissions.fromString("rwx------");
+        if (!Files.getPosixFilePermissions(path).equals(mode)) {
+            Files.setPosixFilePermissions(path, mode);
+        }
+        DurableFiles.syncDirectory(path);
+        DurableFiles.syncDirectory(path.resolve(".."));
+        return DirectoryLock.take(path);
+    }
+
+    /// Makes this path a link to another directory, unless it is in use.
+    ///
+    /// @return whether it leads there
+    public boolean linkTo(MachineDirectory other) {
+        try {
+            Files.createDirectories(other.path);
+            if (Files.exists(path)) {
+                if (Files.isSameFile(path, other.path)) {
+                    return true;
+                }
+                if (Files.isSymbolicLink(path)
+                        ? isMember() || has(JOINING)
+                        : !List.of("lock").containsAll(names())) {
+                    return false;
+                }
+                DirectoryContent.delete(path);
+            }
+            Files.createDirectories(path.resolveSibling(""));
+            Files.createSymbolicLink(path, other.path);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    List<String> names() throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.map(each -> each.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    Path file(String name) {
+        return path.resolve(name);
+    }
+
+    boolean has(String name) {
+        return Files.exists(file(name));
+    }
+
+    String text(String name) {
+        return new String(bytes(name), UTF_8);
+    }
+
+    byte[] bytes(String name) {
+        try {
+            return Files.readAllBytes(file(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void write(String name, String text) throws IOException {
+        write(name, text.getBytes(UTF_8));
+    }
+
+    /// Skips unchanged content, so that a machine starts on a full disk.
+    void write(String name, byte[] content) throws IOException {
+        if (!has(name) || !Arrays.equals(bytes(name), content)) {
+            DurableFiles.replace(file(name), ByteBuffer.wrap(content));
+            Files.setPosixFilePermissions(
+                    file(name),
+                    PosixFilePermissions.fromString(
+                            name.endsWith(".crt") ? "rw-r--r--" : "rw-------"));
+        }
+    }
+
+    void delete(String name) throws IOException {
+        if (Files.deleteIfExists(file(name))) {
+            DurableFiles.syncDirectory(path);
+        }
+    }
+
+    void store(MemberList members) throws IOException {
+        write(AUTHORITIES, String.join("", members.getAuthoritiesList()));
+        write(MEMBERS, members.toByteArray());
+    }
+
+    public boolean isMember() {
+        return has(MEMBERS);
+    }
+
+    public MemberList members() {
+        if (!has(MEMBERS)) {
+            throw new InvalidArgumentException(
+                    path
+                            + " is not the directory of a machine, or belongs to another user; set "
+                            + VARIABLE
+                            + ", or use sudo");
+        }
+        try {
+            return MemberList.parseFrom(bytes(MEMBERS));
+        } catch (InvalidProtocolBufferException e) {
+            throw new InvalidArgumentException(
+                    file(MEMBERS) + " is corrupt; copy it from another member");
+        }
+    }
+
+    /// This machine's entry in the stored list.
+    public Machine self() {
+        return Admissions.withKey(members(), new MemberSigner().keyOf(text(REQUEST)))
+                .orElseThrow(() ->
+                        new InvalidArgumentException(
+                                file(MEMBERS)
+                                        + " does not list this machine; copy it from another member"));
+    }
+
+    Path controlPlane(long appointment) {
+        return file("control-plane-" + appointment);
+    }
+
+    public Path node() {
+        return file(NODE);
+    }
+
+    public Path authorities() {
+        return file(AUTHORITIES);
+    }
+
+    public TlsFiles tls() {
+        return TlsFiles.of(file(CERTIFICATE), file(KEY), authorities());
+    }
+
+    /// Empty if the machine was stopped, or the directory is another user's.
+    public Optional<String> endpoint() {
+        return Optional.of(ENDPOINT).filter(this::has).map(this::text);
+    }
+
+    public Path ownerKeyFile() {
+        return file(OWNER);
+    }
+
+    /// The id and secret of an administrator that only this machine's router knows.
+    public Map.Entry<String, String> ownerKey() {
+        return CredentialsFile.read(file(OWNER)).entrySet().iterator().next();
+    }
+
+    /// The id and secret of a cluster user's newest key, from the router's copy.
+    public Optional<Map.Entry<String, String>> userKey(String name) {
+        try {
+            return Router.storedUsers(file(MAP))
+                    .flatMap(users ->
+                            users.named(name)
+                                    .filter(user -> !user.keyIds().isEmpty())
+                                    .map(user -> user.keyIds().getLast())
+                                    .map(id ->
+                                            Map.entry(id, users.secrets().getOrDefault(id, ""))));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,290 @@
+package io.kvasir.launcher.machine;
+
+import io.kvasir.control.app.ControlPlaneConfig;
+import io.kvasir.control.machine.Admissions;
+import io.kvasir.embedded.internal.TrialSettings;
+import io.kvasir.node.app.NodeConfig;
+import io.kvasir.proto.internal.v1.JoinToken;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MachineAddress;
+import io.kvasir.router.app.RouterConfig;
+import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.settings.SettingsException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The settings of a machine, and those of its servers that follow from them. The directory
+/// remembers them for later starts.
+public final class MachineSettings {
+    private static final String ANY = "0.0.0.0";
+
+    /// The servers' settings that `start` decides, or that would weaken its security.
+    private static final Pattern RESERVED =
+            Pattern.compile(
+                    "id|data|peers|control-planes|users|map-cache|cluster-config|regions|replication-factor|initial-nodes|dynamodb-(credentials|isolate)|(client-|http-)?tls(-.*)?");
+
+    /// A port, with its default.
+    public enum Port {
+        DYNAMODB(8000),
+        GRPC(7400),
+        HTTP(7480),
+        CONTROL(7500),
+        CONTROL_RAFT(7501),
+        STORAGE(7600),
+        RAFT(7601),
+        AGENT(7700);
+
+        private final int usual;
+
+        Port(int usual) {
+            this.usual = usual;
+        }
+
+        public String setting() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-') + "-port";
+        }
+    }
+
+    private final MachineDirectory directory;
+    private final Map<String, String> given;
+    private final Settings own;
+
+    private MachineSettings(MachineDirectory directory, Map<String, String> given) {
+        this.directory = directory;
+        this.given = given;
+        own = Settings.load(Optional.empty(), Map.of(), given);
+    }
+
+    /// The settings of the last start.
+    public static MachineSettings stored(MachineDirectory directory) {
+        Settings file =
+                Settings.load(
+                        Optional.of(directory.file(MachineDirectory.FLAGS)).filter(Files::exists),
+                        Map.of(),
+                        Map.of());
+        Map<String, String> given = new TreeMap<>();
+        file.givenKeys().forEach(key -> given.put(key, file.text(key, "")));
+        return new MachineSettings(directory, given);
+    }
+
+    /// Combines the stored settings with new ones, and checks them all.
+    ///
+    /// @param flags an empty value restores the default
+    static MachineSettings resolve(
+            MachineDirectory directory, Map<String, String> flags, Optional<JoinToken> token)
+            throws IOException {
+        Map<String, String> given = new TreeMap<>(stored(directory).given);
+        given.putAll(flags);
+        given.values().removeIf(String::isEmpty);
+        if (!given.containsKey("host")) {
+            given.put("host", HostAddress.find(token));
+        }
+        MachineSettings settings = new MachineSettings(directory, given);
+        settings.requireKnown();
+        if (directory.has(MachineDirectory.MEMBERS)) {
+            settings.requireUnchanged(flags);
+        } else {
+            settings.requireUsableHost(token);
+        }
+        settings.requireFreePorts();
+        return settings;
+    }
+
+    private void requireKnown() {
+        Stream.of(Port.values()).forEach(this::port);
+        var _ = certificateLifetime();
+        Settings node = node("machine");
+        Settings router = router("machine");
+        Settings controlPlane =
+                controlPlane(Machine.newBuilder().setId("machine").build(), List.of());
+        NodeConfig.from(node);
+        RouterConfig.from(router);
+        ControlPlaneConfig.from(controlPlane);
+        List<String> known =
+                Stream.of(own, node, router, controlPlane)
+                        .flatMap(each -> each.described().stream())
+                        .map(Settings.Described::key)
+                        .toList();
+        for (String key : given.keySet()) {
+            if (RESERVED.matcher(key).matches()) {
+                throw new SettingsException(
+                        "`kvasir start` decides the setting " + key + " itself");
+            }
+            if (!known.contains(key)) {
+                throw new SettingsException("unknown setting " + key + "; see docs/MACHINES.md");
+            }
+        }
+    }
+
+    private void requireUnchanged(Map<String, String> flags) {
+        MachineAddress known = directory.self().getAddress();
+        if (!known.equals(address())) {
+            throw new SettingsException(
+                    "the cluster knows this machine as {%s}; to change that, remove it and join again"
+                            .formatted(
+                                    known.toString()
+                                            .strip()
+                                            .replace("\n", ", ")
+                                            .replace('_', '-')));
+        }
+        if (flags.containsKey("certificate-lifetime")
+                && certificateLifetime().toSeconds()
+                        != directory.members().getCertificateSeconds()) {
+            throw new SettingsException("certificate-lifetime applies only to a new cluster");
+        }
+    }
+
+    private void requireUsableHost(Optional<JoinToken> token) throws SocketException {
+        if (!host().matches(Admissions.HOST)) {
+            throw new SettingsException(
+                    "--host is '"
+                            + host()
+                            + "'; it must be a DNS name or an IPv4 address, without a port");
+        }
+        if (!given.containsKey("bind")) {
+            HostAddress.requireOwn(host());
+        }
+        String other = token.map(each -> HostAddress.host(each.getContacts(0))).orElse(host());
+        if (HostAddress.isLoopback(other) != HostAddress.isLoopback(host())) {
+            throw new SettingsException(
+                    "the hosts "
+                            + host()
+                            + " and "
+                            + other
+                            + " cannot be in one cluster, because one is a loopback address");
+        }
+    }
+
+    private void requireFreePorts() throws IOException {
+        try (Closing bound = new Closing()) {
+            for (Port each : Port.values()) {
+                try {
+                    bound.add(new ServerSocket()).bind(new InetSocketAddress(bind(), port(each)));
+                } catch (SocketException e) {
+                    throw new IOException(
+                            "cannot listen on %s:%d, the --%s"
+                                    .formatted(bind(), port(each), each.setting()),
+                            e);
+                }
+            }
+        }
+    }
+
+    void store() throws IOException {
+        StringBuilder yaml = new StringBuilder();
+        given.forEach((key, value) -> yaml.append(key + ": '" + value.replace("'", "''") + "'\n"));
+        directory.write(MachineDirectory.FLAGS, yaml.toString());
+    }
+
+    public String host() {
+        return own.reachableHost("host", "");
+    }
+
+    String bind() {
+        return own.text("bind", HostAddress.isLoopback(host()) ? host() : ANY);
+    }
+
+    public int port(Port port) {
+        return own.integer(port.setting(), port.usual, 1, 65_535);
+    }
+
+    /// The `host:port` at which this machine reaches one of its own ports.
+    String local(Port port) {
+        return (bind().equals(ANY) ? TrialSettings.LOOPBACK : host()) + ":" + port(port);
+    }
+
+    Duration certificateLifetime() {
+        return own.duration(
+                "certificate-lifetime",
+                Duration.ofDays(90),
+                Duration.ofSeconds(30),
+                Duration.ofDays(365));
+    }
+
+    MachineAddress address() {
+        return MachineAddress.newBuilder()
+                .setHost(host())
+                .setAgentPort(port(Port.AGENT))
+                .setControlPort(port(Port.CONTROL))
+                .setControlRaftPort(port(Port.CONTROL_RAFT))
+                .setRaftPort(port(Port.RAFT))
+                .build();
+    }
+
+    Settings node(String id) {
+        return server(id, Map.of("bind", bind(), "data", directory.node()));
+    }
+
+    Settings router(String id) {
+        return server(
+                id,
+                Map.of(
+                        "host",
+                        bind(),
+                        "client-tls",
+                        "require",
+                        "map-cache",
+                        directory.file(MachineDirectory.MAP),
+                        "dynamodb-credentials",
+                        directory.file(MachineDirectory.OWNER)));
+    }
+
+    Settings controlPlane(Machine self, List<Machine> peers) {
+        return server(
+                self.getId(),
+                Map.of(
+                        "host",
+                        bind(),
+                        "grpc-port",
+                        port(Port.CONTROL),
+                        "raft-port",
+                        port(Port.CONTROL_RAFT),
+                        "data",
+                        directory.controlPlane(self.getAppointment()),
+                        "replication-factor",
+                        1,
+                        "peers",
+                        peers.stream()
+                                .map(MachineSettings::peer)
+                                .collect(Collectors.joining(","))));
+    }
+
+    private static String peer(Machine machine) {
+        MachineAddress at = machine.getAddress();
+        return "%s@%s:%d/%2$s:%d"
+                .formatted(
+                        machine.getId(),
+                        at.getHost(),
+                        at.getControlPort(),
+                        at.getControlRaftPort());
+    }
+
+    /// Each server ignores the settings of the others.
+    private Settings server(String id, Map<String, Object> specific) {
+        Map<String, String> values = new TreeMap<>(given);
+        values.keySet().removeIf(RESERVED.asMatchPredicate());
+        values.putIfAbsent("strict-arns", "true");
+        values.put("id", id);
+        values.put("control-planes", local(Port.AGENT));
+        values.put("cluster-config", "true");
+        values.put("tls", "require");
+        values.put("tls-certificate", directory.file(MachineDirectory.CERTIFICATE).toString());
+        values.put("tls-key", directory.file(MachineDirectory.KEY).toString());
+        values.put("tls-authority", directory.authorities().toString());
+        specific.forEach((key, value) -> values.put(key, value.toString()));
+        return Settings.load(Optional.empty(), Map.of(), values);
+    }
+}

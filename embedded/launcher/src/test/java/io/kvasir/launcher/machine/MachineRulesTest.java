@@ -1,0 +1,148 @@
+package io.kvasir.launcher.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.runtime.http.Metrics;
+import io.kvasir.runtime.http.Page;
+import io.kvasir.runtime.tls.PortTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests of a machine's settings, pages and member lists that need no server.
+class MachineRulesTest {
+    @TempDir Path path;
+
+    @ParameterizedTest
+    @CsvSource({
+        "tls,off,decides the setting tls",
+        "users,users.json,decides the setting users",
+        "memroy,1GB,unknown setting memroy",
+        "memory,1MB,at least 1GB",
+        "agent-port,0,from 1 to 65535",
+        "host,0.0.0.0,others reach",
+        "host,a:1,without a port",
+        "host,192.0.2.1,not an address of this machine"
+    })
+    void rejectsABadSetting(String key, String value, String message) {
+        Map<String, String> flags = new HashMap<>(Map.of("host", "127.0.0.1"));
+        flags.put(key, value);
+        assertThatThrownBy(() ->
+                        MachineSettings.resolve(
+                                new MachineDirectory(path), flags, Optional.empty()))
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void asksForTheHostIfItIsAmbiguous() {
+        assertThatThrownBy(() -> HostAddress.only(List.of("10.0.0.1", "10.1.0.1")))
+                .hasMessageContainingAll("10.0.0.1, 10.1.0.1", "--host");
+    }
+
+    @Test
+    void leavesADirectoryWithOtherDataAlone() throws IOException {
+        Files.createDirectory(path.resolve("node"));
+        MachineDirectory directory = new MachineDirectory(path);
+        assertThatThrownBy(directory::open).hasMessageContaining("has other data (node)");
+        assertThat(directory.names()).containsExactly("node");
+    }
+
+    @Test
+    void followsMostPeersButNoRecovery() {
+        assertThat(list(5).updatedFrom(List.of(list(6), list(999))).version()).isEqualTo(6);
+        assertThat(list(5).updatedFrom(List.of(list(4), list(7), list(7))).version()).isEqualTo(7);
+        assertThat(list(5).updatedFrom(List.of(list(4))).version()).isEqualTo(5);
+        assertThat(list(5).updatedFrom(List.of(list(1L << 32))).version()).isEqualTo(5);
+    }
+
+    private static Members list(long version) {
+        return new Members(
+                MemberList.newBuilder().setVersion(version).setRecovery(version >>> 32).build());
+    }
+
+    @Test
+    void twoRecoveriesContestEachOther() {
+        Members one = list(1L << 32);
+        Members other =
+                new Members(
+                        one.list().toBuilder()
+                                .setVersion(one.version() + 1)
+                                .setRecovery(7)
+                                .build());
+        assertThat(one.updatedFrom(List.of(other))).isEqualTo(one);
+        assertThat(other.isContestedBy(one)).isTrue();
+        assertThat(one.isContestedBy(list(5))).isFalse();
+    }
+
+    @Test
+    void theLinkReplacesWhatAFailedStartLeftButNoMember() throws IOException {
+        MachineDirectory usual = new MachineDirectory(path.resolve("usual"));
+        MachineDirectory mistaken = new MachineDirectory(path.resolve("mistaken"));
+        MachineDirectory member = new MachineDirectory(path.resolve("member"));
+        usual.open().close();
+        assertThat(usual.linkTo(mistaken)).isTrue();
+        mistaken.write("other", "data");
+        assertThat(usual.linkTo(member)).isTrue();
+        member.write(MachineDirectory.MEMBERS, "");
+        assertThat(usual.linkTo(mistaken)).isFalse();
+        assertThat(usual.isMember()).isTrue();
+        assertThat(mistaken.names()).containsExactly("other");
+    }
+
+    @Test
+    void onlyProbesAreAnonymous() {
+        MachinePages pages = new MachinePages(Metrics.registry("agent", "a"), "right"::equals);
+        assertThat(get(pages, "/healthz", "192.0.2.1", "").status()).isEqualTo(200);
+        assertThat(get(pages, "/readyz", "192.0.2.1", "").status()).isEqualTo(503);
+        for (String page : List.of("/metrics", "/readyz/replicas", "/console")) {
+            assertThat(get(pages, page, "192.0.2.1", "wrong").status()).isEqualTo(401);
+        }
+        assertThat(get(pages, "/metrics", "192.0.2.1", "right").status()).isEqualTo(200);
+    }
+
+    @Test
+    void listsEachMetricOnceWithTheSamplesOfAllServers() {
+        MachinePages pages = new MachinePages(Metrics.registry("agent", "a"), _ -> false);
+        pages.host(MachinePages.Part.NODE, null, 1)
+                .serve(
+                        "",
+                        0,
+                        Metrics.registry("node", "a"),
+                        Optional::empty,
+                        Page.Source.NONE,
+                        PortTls.OFF);
+        String text =
+                new String(
+                        get(pages, "/metrics", "127.0.0.1", "").body().array(),
+                        StandardCharsets.UTF_8);
+        assertThat(text.lines().filter(line -> line.startsWith("#"))).doesNotHaveDuplicates();
+        assertThat(text)
+                .containsPattern(
+                        "process_uptime_seconds.*\"agent\".*\nprocess_uptime_seconds.*\"node\"");
+    }
+
+    private static Page get(MachinePages pages, String page, String peer, String authorization) {
+        return pages.get(
+                        new Page.Request(
+                                page,
+                                Map.of(),
+                                Map.of("authorization", authorization),
+                                Optional.empty(),
+                                InetAddress.ofLiteral(peer),
+                                true,
+                                Optional.empty()))
+                .orElseThrow();
+    }
+}
