@@ -147,6 +147,12 @@ public final class VerifyCommand implements Callable<Integer> {
     private boolean leaderLeases;
 
     @Option(
+            names = "--machines",
+            description =
+                    "Form the local cluster with `kvasir start`, from as many machines as --nodes.")
+    private boolean machines;
+
+    @Option(
             names = "--regions",
             defaultValue = "1",
             description =
@@ -368,7 +374,8 @@ public final class VerifyCommand implements Callable<Integer> {
                         regions,
                         stretched,
                         RegionLinks.parseDelay(regionDelay),
-                        Optional.ofNullable(zoneDelay).map(DelayRange::parse)));
+                        Optional.ofNullable(zoneDelay).map(DelayRange::parse),
+                        machines));
     }
 
     private Optional<ExistingCluster> existingCluster() {

@@ -6,6 +6,7 @@ import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.launcher.Starter;
+import io.kvasir.launcher.machine.MachineDirectory;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,6 +57,15 @@ public final class DisposableCluster implements AutoCloseable {
             Build build) {
         LocalCluster servers =
                 LocalCluster.create(directory, layout, new LoopbackPorts(new SecureRandom()));
+        return create(servers, backend, needsDisks, javaOptions, build);
+    }
+
+    static DisposableCluster create(
+            LocalCluster servers,
+            Backend backend,
+            boolean needsDisks,
+            List<String> javaOptions,
+            Build build) {
         DisposableCluster cluster = new DisposableCluster(servers, backend);
         try {
             cluster.all().forEach(server -> server.launchWith(server.launch().withBuild(build)));
@@ -155,7 +165,8 @@ public final class DisposableCluster implements AutoCloseable {
 
     /// The node's data directory as seen from this process.
     public Path data(ServerProcess node) {
-        return backend.mounts().reached(node.data());
+        return backend.mounts()
+                .reached(node.isMachine() ? new MachineDirectory(node.data()).node() : node.data());
     }
 
     public List<ServerProcess> nodes() {
@@ -193,7 +204,10 @@ public final class DisposableCluster implements AutoCloseable {
     /// `host:port` of each control plane.
     public List<String> controlPlaneAddresses() {
         return controlPlanes().stream()
-                .map(server -> server.host() + ":" + server.setting("grpc-port"))
+                .map(server ->
+                        server.host()
+                                + ":"
+                                + server.setting(server.isMachine() ? "control-port" : "grpc-port"))
                 .toList();
     }
 

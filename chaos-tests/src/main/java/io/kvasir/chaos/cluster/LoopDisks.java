@@ -220,7 +220,8 @@ public final class LoopDisks implements AutoCloseable {
 
     /// Lists all of the node's log files. Their directories are unreadable while the disk fails.
     public List<Path> logFiles(ServerProcess node) throws IOException {
-        try (Stream<Path> all = Files.walk(directory(node).resolve("raft"))) {
+        try (Stream<Path> all =
+                Files.walk(directory(node).resolve(node.isMachine() ? "node/raft" : "raft"))) {
             return all.filter(Files::isRegularFile).toList();
         }
     }

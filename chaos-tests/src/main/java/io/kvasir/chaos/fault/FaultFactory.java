@@ -7,13 +7,24 @@ import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
 import io.kvasir.chaos.fault.FaultKind.Needs;
 import io.kvasir.launcher.ServerProcess;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// A factory of faults that target the cluster in its current state.
 final class FaultFactory {
     private static final int REPLICATION = 3;
+    private static final Set<FaultKind> OF_SEPARATE_SERVERS =
+            EnumSet.of(
+                    FaultKind.KILL_CONTROL_LEADER,
+                    FaultKind.KILL_CONTROL_PLANES,
+                    FaultKind.KILL_ROUTER,
+                    FaultKind.PAUSE_CONTROL_LEADER,
+                    FaultKind.PAUSE_ROUTER,
+                    FaultKind.CONTROL_CUT_OFF,
+                    FaultKind.PEERS_ONLY);
 
     private final DisposableCluster cluster;
     private final ClusterWatch watch;
@@ -54,6 +65,11 @@ final class FaultFactory {
         if (kind.boundsLatency()
                 && (cluster.controlPlanes().size() == 1 || !cluster.zones().isEmpty())) {
             return Optional.of("cannot be combined with --regions or --stretched");
+        }
+        if (cluster.nodes().getFirst().isMachine()
+                && (OF_SEPARATE_SERVERS.contains(kind) || kind.boundsLatency())) {
+            return Optional.of(
+                    "with --machines, routers and control planes share the faults of their nodes");
         }
         return missing(kind, kind.needs(), cluster);
     }

@@ -12,13 +12,18 @@ import java.util.Optional;
 /// @param stretched whether the only cluster spans three regions
 /// @param delay the one-way delay between regions
 /// @param zoneDelay the delay between the servers of a run in one region
+/// @param machines whether the processes are those of `kvasir start`
 public record Topology(
-        int clusters, boolean stretched, Duration delay, Optional<DelayRange> zoneDelay) {
+        int clusters,
+        boolean stretched,
+        Duration delay,
+        Optional<DelayRange> zoneDelay,
+        boolean machines) {
     static final List<String> REGIONS = List.of("us-east-1", "eu-west-1", "ap-northeast-1");
     private static final Duration DELAY_MAX = Duration.ofMillis(500);
 
     public static final Topology ONE_REGION =
-            new Topology(1, false, Duration.ZERO, Optional.empty());
+            new Topology(1, false, Duration.ZERO, Optional.empty(), false);
 
     public Topology {
         if (clusters < 1 || clusters > REGIONS.size()) {
@@ -50,6 +55,7 @@ public record Topology(
                         + " --region-delay "
                         + delay.toMillis()
                         + "ms"
-                : zoneDelay.map(range -> " --zone-delay " + range).orElse("");
+                : zoneDelay.map(range -> " --zone-delay " + range).orElse("")
+                        + (machines ? " --machines" : "");
     }
 }

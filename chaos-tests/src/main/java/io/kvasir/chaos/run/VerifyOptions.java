@@ -1,6 +1,7 @@
 package io.kvasir.chaos.run;
 
 import io.kvasir.chaos.cluster.DisposableCluster;
+import io.kvasir.chaos.cluster.MachineCluster;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.launcher.Build;
@@ -53,14 +54,7 @@ public record VerifyOptions(
     public VerifyOptions {
         faults = List.copyOf(faults);
         unsafe = List.copyOf(unsafe);
-        if (!(minutes > 0 && minutes <= MINUTES_MAX)) {
-            throw new InvalidArgumentException(
-                    "minutes is " + minutes + "; it must be above 0 and at most " + MINUTES_MAX);
-        }
-        if (nodes < NODES_MIN || nodes > NODES_MAX) {
-            throw new InvalidArgumentException(
-                    "nodes is " + nodes + "; it must be " + NODES_MIN + " to " + NODES_MAX);
-        }
+        requireSize(minutes, nodes);
         if (upgradeFrom.isPresent()
                 && (existing.isPresent() || backend == BackendKind.CONTAINERS)) {
             throw new InvalidArgumentException(
@@ -79,14 +73,18 @@ public record VerifyOptions(
                     "regions and stretched cannot be combined with --cluster, --upgrade-from,"
                             + " --tls-rollout or --backend containers");
         }
-        if (allFeatures
+        if (allFeatures && topology.machines()) {
+            throw new InvalidArgumentException("machines cannot be combined with --all-features");
+        }
+        if ((allFeatures || topology.machines())
                 && (existing.isPresent()
                         || upgradeFrom.isPresent()
                         || tlsRollout
                         || topology.hasRegions()
                         || backend == BackendKind.CONTAINERS)) {
             throw new InvalidArgumentException(
-                    "all-features cannot be combined with --cluster, --upgrade-from,"
+                    (allFeatures ? "all-features" : "machines")
+                            + " cannot be combined with --cluster, --upgrade-from,"
                             + " --tls-rollout, --regions, --stretched or --backend containers");
         }
         if (leaderLeases && (existing.isPresent() || upgradeFrom.isPresent())) {
@@ -104,6 +102,17 @@ public record VerifyOptions(
             throw new InvalidArgumentException(
                     "zone-delay requires --backend namespaces, which needs root, and cannot be"
                             + " combined with --cluster, --regions or --stretched");
+        }
+    }
+
+    private static void requireSize(double minutes, int nodes) {
+        if (!(minutes > 0 && minutes <= MINUTES_MAX)) {
+            throw new InvalidArgumentException(
+                    "minutes is " + minutes + "; it must be above 0 and at most " + MINUTES_MAX);
+        }
+        if (nodes < NODES_MIN || nodes > NODES_MAX) {
+            throw new InvalidArgumentException(
+                    "nodes is " + nodes + "; it must be " + NODES_MIN + " to " + NODES_MAX);
         }
     }
 
@@ -133,6 +142,9 @@ public record VerifyOptions(
         if (existing.isEmpty() && unsafe.isEmpty()) {
             used.addAll(List.of("backups", "point-in-time recovery"));
         }
+        if (topology.machines()) {
+            used.addAll(List.of("kvasir start", "TLS", "cluster-held users"));
+        }
         if (topology.stretched()) {
             used.add("stretched cluster");
         }
@@ -152,13 +164,15 @@ public record VerifyOptions(
         boolean needsDisks =
                 faults.stream().anyMatch(kind -> kind.needs() == FaultKind.Needs.LOOP_DISKS);
         DisposableCluster cluster =
-                DisposableCluster.create(
-                        directory,
-                        layout,
-                        backend.make(),
-                        needsDisks,
-                        unsafe,
-                        upgradeFrom.map(Build::in).orElse(Build.present()));
+                topology.machines()
+                        ? MachineCluster.create(directory, nodes, backend.make(), needsDisks)
+                        : DisposableCluster.create(
+                                directory,
+                                layout,
+                                backend.make(),
+                                needsDisks,
+                                unsafe,
+                                upgradeFrom.map(Build::in).orElse(Build.present()));
         if (leaderLeases) {
             cluster.nodes().forEach(node -> node.change("leader-leases", "true"));
         }

@@ -2,6 +2,7 @@ package io.kvasir.chaos.run;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
+import io.kvasir.chaos.cluster.MachineCluster;
 import io.kvasir.chaos.cluster.ReplicaSnapshots;
 import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
@@ -88,6 +89,14 @@ public final class VerifyRun {
             if (options.allFeatures()) {
                 features = Optional.of(new AllFeatures(cluster, connections, options.work()));
             }
+            if (options.topology().machines()) {
+                new MachineCluster(cluster)
+                        .start(
+                                files ->
+                                        connections.useTls(
+                                                files, files, cluster.controlPlaneAddresses()),
+                                connections::authenticate);
+            }
             cluster.start();
             return against(
                     cluster.endpoints(), cluster.controlPlaneAddresses(), Optional.of(cluster));
@@ -128,6 +137,9 @@ public final class VerifyRun {
             }
             workload.prepare(initialLevel);
             features.ifPresent(all -> workload.prepareUsers(all.users()));
+            if (options.topology().machines()) {
+                workload.prepareUsers("{\"users\": {}}");
+            }
             features.ifPresent(all ->
                     workload.prepareAllFeatures(
                             all.tenant(), all::scrapeNext, all.host(), all.archive()));

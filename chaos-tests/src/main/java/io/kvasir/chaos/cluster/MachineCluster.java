@@ -1,0 +1,108 @@
+package io.kvasir.chaos.cluster;
+
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.transport.Credentials;
+import io.kvasir.launcher.Build;
+import io.kvasir.launcher.LocalCluster;
+import io.kvasir.launcher.ServerProcess;
+import io.kvasir.launcher.machine.MachineDirectory;
+import io.kvasir.launcher.machine.MachineSettings;
+import io.kvasir.proto.tls.TlsFiles;
+import io.kvasir.runtime.lifecycle.Polling;
+import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// The first start of a cluster whose processes are machines of `kvasir start`.
+public record MachineCluster(DisposableCluster cluster) {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    /// Prepares the machines, their network and their disks, without starting them.
+    public static DisposableCluster create(
+            Path directory, int count, Backend backend, boolean needsDisks) {
+        List<String> ports =
+                Stream.of(MachineSettings.Port.values())
+                        .map(MachineSettings.Port::setting)
+                        .toList();
+        return DisposableCluster.create(
+                LocalCluster.ofMachines(
+                        directory, count, ports, new LoopbackPorts(new SecureRandom())),
+                backend,
+                needsDisks,
+                List.of(),
+                Build.present());
+    }
+
+    /// Starts the machines in order, so that the cluster gives each the name of its process. The
+    /// run's direct clients borrow the first one's key.
+    public void start(Consumer<TlsFiles> member, Consumer<Credentials> user) throws IOException {
+        ServerProcess first = cluster.all().getFirst();
+        first.change("initial-partitions", Integer.toString(cluster.all().size()));
+        MachineDirectory directory = start(first);
+        TlsFiles files =
+                TlsFiles.of(
+                        copy(first, directory.tls().certificate().orElseThrow()),
+                        copy(first, directory.tls().key().orElseThrow()),
+                        copy(first, directory.authorities()));
+        await("the first user", () -> directory.userKey("admin").isPresent());
+        var admin = directory.userKey("admin").orElseThrow();
+        try (KvasirClient client =
+                KvasirClient.builder()
+                        .endpoints(List.of(cluster.endpoints().getFirst()))
+                        .tls(files.authority().orElseThrow())
+                        .credentials(admin.getKey(), admin.getValue())
+                        .timeout(TIMEOUT)
+                        .build()) {
+            Path token =
+                    Files.writeString(
+                            first.settings().resolveSibling("token"),
+                            client.admin().machines().createJoinToken(Duration.ofHours(1)));
+            for (ServerProcess other : cluster.all().subList(1, cluster.all().size())) {
+                other.change("join-file", token);
+                start(other);
+            }
+            await(
+                    "three control planes",
+                    () -> client.describeCluster().getControlPlanesCount() == 3);
+        }
+        member.accept(files);
+        user.accept(new Credentials(admin.getKey(), admin.getValue()));
+    }
+
+    private MachineDirectory start(ServerProcess machine) throws IOException {
+        MachineDirectory directory =
+                new MachineDirectory(cluster.backend().mounts().reached(machine.data()));
+        machine.change("archives", "verify=file:" + cluster.archive().path());
+        machine.start();
+        await(machine.name(), () -> directory.endpoint().isPresent() || !machine.isRunning());
+        if (machine.isRunning()) {
+            machine.change("tls-authority", copy(machine, directory.authorities()));
+            machine.change("dynamodb-credentials", copy(machine, directory.ownerKeyFile()));
+        }
+        machine.awaitReady(TIMEOUT);
+        return directory;
+    }
+
+    /// Disk faults must not reach the files of the run's clients.
+    private static Path copy(ServerProcess machine, Path file) throws IOException {
+        return Files.copy(
+                file,
+                machine.settings().resolveSibling(file.getFileName()),
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        if (!Polling.until(condition, POLL, TIMEOUT)) {
+            throw new IllegalStateException("timed out waiting for " + what);
+        }
+    }
+}
