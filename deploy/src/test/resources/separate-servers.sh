@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Follows docs/THREE-MACHINES.md on machines that are network namespaces.
+# Follows docs/SEPARATE-SERVERS.md on machines that are network namespaces.
 #
-#   unshare --mount --net --pid --fork --kill-child --mount-proc three-machines.sh FOLDER
+#   unshare --mount --net --pid --fork --kill-child --mount-proc separate-servers.sh FOLDER
 #
 # FOLDER contains the page's commands (prepare.sh, each.sh, session.sh, failover.sh) and `kvasir`, and receives the machines' files.
 # Nothing outside it is modified, and all processes end with this script.

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A test that follows docs/THREE-MACHINES.md and checks that the cluster is secured and survives
+/// A test that follows docs/SEPARATE-SERVERS.md and checks that the cluster is secured and survives
 /// the loss of one machine.
 @Tag("soak")
-class ThreeMachinesIT {
+class SeparateServersIT {
     private static final Markdown PAGE =
-            Markdown.of(Repository.ROOT.resolve("docs/THREE-MACHINES.md"));
+            Markdown.of(Repository.ROOT.resolve("docs/SEPARATE-SERVERS.md"));
 
     @AutoClose final ClusterLock lock = ClusterLock.acquire();
     @TempDir private Path directory;
@@ -39,7 +39,7 @@ class ThreeMachinesIT {
         write("failover", "# on your workstation, with 10.0.0.11 off");
         writeCommand();
 
-        String said = new IsolatedScript("three-machines.sh").run(directory);
+        String said = new IsolatedScript("separate-servers.sh").run(directory);
 
         assertThat(said.substring(said.indexOf("== anonymous"))).contains("not authorized");
         assertThat(said.substring(said.indexOf("== failover")))

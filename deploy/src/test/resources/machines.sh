@@ -1,0 +1,196 @@
+#!/usr/bin/env bash
+# Runs a scenario of `kvasir start` on machines that are network namespaces.
+#
+#   unshare --mount --net --pid --fork --kill-child --mount-proc machines.sh FOLDER KVASIR SCENARIO
+#
+# FOLDER receives the machines' files. Nothing outside it is modified, and all processes end with this script.
+set -euo pipefail
+
+folder=$1 kvasir=$2 here=$(dirname "$0")
+# shellcheck source=network.sh
+. "$here/network.sh"
+for number in 1 2 3 4 20; do add_host "$number"; done
+printf '%s\n' '127.0.0.1 localhost' 10.0.0.{1,2,3}' db.example.net' >"$folder/hosts"
+mount --bind "$folder/hosts" /etc/hosts
+export XDG_CONFIG_HOME=$folder KVASIR_REHEARSAL=off KVASIR_JAVA_OPTS=-XX:TieredStopAtLevel=1
+export AWS_EC2_METADATA_DISABLED=true RESOLV_MULTI=on no_proxy='*'
+trap '[ $? = 0 ] || tail -n 15 "$folder"/*.log' EXIT
+pids=()
+lifetime=40
+
+step() { echo "== $SECONDS s: $*"; }
+on() { KVASIR_DATA=$folder/m$1 ip netns exec "h$1" "$kvasir" "${@:2}"; }
+healthy() { on "$1" cluster health --wait 240; }
+
+await() {
+  local end=$((SECONDS + 240))
+  until "$@"; do
+    ((SECONDS < end)) || { echo "timed out: $*"; exit 1; }
+    sleep 1
+  done
+}
+
+start() {
+  ip -n "h$1" link set eth0 up
+  rm -f "$folder/m$1/endpoint"
+  KVASIR_DATA=$folder/m$1 ip netns exec "h$1" "$kvasir" start "${@:2}" >>"$folder/m$1.log" 2>&1 &
+  pids[$1]=$!
+}
+
+has_started() {
+  kill -0 "${pids[$1]}" || exit 1
+  [ -f "$folder/m$1/endpoint" ]
+}
+
+started() { for each; do await has_started "$each"; done; }
+
+power_off() {
+  for each; do
+    ip -n "h$each" link set eth0 down
+    kill -9 "${pids[each]}"
+    wait "${pids[each]}" 2>/dev/null || true
+  done
+}
+
+# Gives the SDK its settings, from a machine.
+connect() { eval "$(on "$1" machine env)"; }
+sdk() { ip netns exec h20 python3 "$here/checked-load.py" "$folder" "$@"; }
+has_written() { (($(wc -l <"$folder/acknowledged") >= $1)); }
+
+start_load() {
+  rm -f "$folder/stop"
+  sdk load &
+  load=$!
+  progress
+}
+
+progress() {
+  kill -0 "$load"
+  await has_written $(($(wc -l <"$folder/acknowledged") + 10))
+}
+
+stop_load() {
+  progress
+  touch "$folder/stop"
+  wait "$load"
+}
+
+found() {
+  step "start one machine"
+  start 1 "$@"
+  started 1
+  on 1 table create Load -p id
+  on 1 machine names db.example.net
+  on 1 machine token >"$folder/token"
+  touch "$folder/acknowledged"
+  connect 1
+}
+
+grow() {
+  step "join two machines at once"
+  start 2 --join "$(cat "$folder/token")"
+  start 3 --join-file "$folder/token"
+  started 2 3
+  healthy 1
+  (($(on 1 machine list | grep -c voter) == 3))
+}
+
+id_of() { on "$1" machine list | awk -v host="10.0.0.$2" '$2 == host { print $1 }'; }
+has_expired() { ! openssl x509 -checkend 0 -noout -in "$1" >/dev/null; }
+status() { ip netns exec h20 curl -s -o /dev/null -w '%{http_code}' --cacert "$AWS_CA_BUNDLE" "$@"; }
+
+lifecycle() {
+  found --certificate-lifetime=${lifetime}s
+  [[ $(healthy 1) = *'one copy'* ]]
+  [ "$(status https://10.0.0.1:7480/readyz) $(status https://10.0.0.1:7480/metrics)" = '200 401' ]
+  [ "$(status -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" https://10.0.0.1:7480/metrics)" = 200 ]
+  start_load
+  local began=$SECONDS
+  grow
+  step "join a fourth"
+  KVASIR_JOIN=$(cat "$folder/token") start 4
+  started 4
+  healthy 4
+
+  step "lose the first, and remove it"
+  power_off 1
+  progress
+  on 2 machine remove machine-1
+  healthy 2
+  (($(on 2 machine list | grep -c voter) == 3))
+  stop_load
+
+  step "rotate a key"
+  on 3 user rotate admin --replace >/dev/null
+  [[ $(sdk check 2>&1) = *UnrecognizedClient* ]]
+  connect 4
+  start_load
+  while ((SECONDS - began < 2 * lifetime)); do progress; done
+  stop_load
+
+  step "restart everything, after the certificates have expired"
+  power_off 2 3 4
+  for each in 2 3 4; do await has_expired "$folder/m$each/machine.crt"; done
+  for each in 2 3 4; do start "$each"; done
+  started 2 3 4
+  for each in 2 3 4; do await openssl x509 -checkend 0 -noout -in "$folder/m$each/machine.crt" >/dev/null; done
+  healthy 3
+  ip -n h1 link set eth0 up
+  [[ $(on 1 start 2>&1) = *'was removed'* ]]
+}
+
+replacement() {
+  found
+  grow
+  start_load
+  step "replace a dead machine at the same address"
+  power_off 3
+  on 1 machine remove --now "$(id_of 1 3)"
+  rm -r "$folder/m3"
+  start 3 --join "$(on 1 machine token)"
+  started 3
+  healthy 1
+
+  step "replace a running machine"
+  [[ $(on 2 machine remove machine-1 2>&1) = *'join one first'* ]]
+  start 4 --join "$(on 2 machine token)"
+  started 4
+  on 2 machine remove machine-1
+  wait "${pids[1]}"
+  healthy 2
+  stop_load
+}
+
+recovery() {
+  found
+  start_load
+  stop_load
+  grow
+  start 4 --join-file "$folder/token"
+  started 4
+  step "lose two of the voters, and recover"
+  local lost survivor
+  lost=$(id_of 1 3) survivor=$(id_of 1 2)
+  power_off 1 2 3 4
+  on 2 machine recover
+  start 2
+  started 2
+  ip -n h4 link set eth0 up
+  [[ $(on 4 start 2>&1) = *"--follow $survivor"* ]]
+  on 4 machine recover --follow "$survivor"
+  start 4
+  started 4
+  on 2 cluster recover --map "$folder"/m2/control-plane-*.old --apply --force
+  await on 2 partition recover --all --accept-data-loss
+  await on 2 machine remove machine-1
+  on 2 machine remove "$lost"
+  rm -r "$folder/m3"
+  start 3 --join "$(on 2 machine token)"
+  started 3
+  healthy 2
+}
+
+"$3"
+step "check all acknowledged writes"
+sdk check
+! grep -F -e INSECURE -e level=ERROR -e "$AWS_SECRET_ACCESS_KEY" -e "$(cat "$folder/token")" "$folder"/m*.log
