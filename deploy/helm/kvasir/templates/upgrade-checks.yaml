@@ -59,6 +59,15 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
   {{- end }}
 {{- end }}
 
+{{- if and .Values.clusterConfig (not (include "kvasir.security" . | fromJson).users) }}
+  {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}
+    {{- $args := (first .spec.template.spec.containers).args }}
+    {{- if and (has "--users=/run/kvasir/users/users.json" $args) (not (has "--cluster-config=true" $args)) }}
+      {{- fail "The cluster would have no users. Keep users.secret in the upgrade that sets clusterConfig, run `kvasir user import`, and drop it afterwards." }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- /* An upgrade without the previous values resets them. */}}
 {{- if not (or (include "kvasir.security" . | fromJson).authenticates .Values.allowRemovingAuthentication) }}
   {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}

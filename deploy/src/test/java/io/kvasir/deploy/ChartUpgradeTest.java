@@ -133,6 +133,14 @@ class ChartUpgradeTest {
                 "users.secret cannot be dropped");
         assertAccepted("{nodes: {replicas: 5}, users: {secret: users}}");
         assertAccepted("{nodes: {replicas: 5}, allowRemovingAuthentication: true}");
+
+        String held =
+                "{nodes: {replicas: 5}, clusterConfig: true, tls: {mode: require, certManager: {enabled: true}}}";
+        kubernetes.addArgument("kv-node", "--tls=require");
+        kubernetes.addArgument("kv-control-plane", "--tls=require");
+        assertRejected(held, "kvasir user import");
+        kubernetes.addRouterArgument("--cluster-config=true");
+        assertAccepted(held);
     }
 
     @Test

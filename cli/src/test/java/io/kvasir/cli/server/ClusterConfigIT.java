@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.access.user.AccessKey;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.cli.Kvasir;
@@ -236,7 +240,7 @@ class ClusterConfigIT {
                                             URI.create(
                                                     "http://127.0.0.1:"
                                                             + port("cp-http")
-                                                            + "/console/api/tables"))
+                                                            + "/console/api/cluster"))
                                     .header("Authorization", "Basic " + pair)
                                     .build(),
                             HttpResponse.BodyHandlers.discarding())
@@ -272,6 +276,14 @@ class ClusterConfigIT {
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
+    private boolean hasRecovery() {
+        var store =
+                new BackupStore(
+                        new DirectoryObjectStore(directory.resolve("archive")), ArchiveKeys.NONE);
+        return TableArchive.all(store, "Orders").stream()
+                .anyMatch(table -> table.timeline().newestBase().isPresent());
+    }
+
     private static boolean holds(Path file, String text) {
         try {
             return Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
@@ -285,6 +297,9 @@ class ClusterConfigIT {
     void importsAndConcurrentEditsLoseNothing() throws Exception {
         run("table create Orders -p id");
         Router first = (Router) running.get("a");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(run("cluster health")).contains("router b: denies everybody"));
         first.createFirstAdmin();
         AccessKey ann = key("user add ann --allow read-write --file @/users.json");
         assertThat(run("user import @/users.json")).contains("holds 2 users");
@@ -334,8 +349,12 @@ class ClusterConfigIT {
         assertThat(directory.resolve("audit")).content().doesNotContain("misplaced");
         run("backup create Orders --name first");
         run("table recovery Orders on");
+        await().atMost(TIMEOUT).until(this::hasRecovery);
         assertThat(run(2, "setting reset archives")).contains("Orders");
         assertThat(directory.resolve("archive/maps/config")).doesNotExist();
+        assertThat(run(2, "setting set archives=b=file:@/elsewhere")).contains("lacks", "Orders");
+        run("setting set archives=b=file:@/archive?key-file=@/key");
+        assertThat(run(2, "setting set archives=b=file:@/archive")).contains("key-file");
 
         stop("a", "b", "node");
         start("node", "a", "b");
@@ -390,6 +409,8 @@ class ClusterConfigIT {
         start("cp");
         run("cluster recover --apply --timeout 60");
         awaitAudit("cp.audit", "RestoreConfig");
+        // The next copy must use the new key, without a restart.
+        Files.writeString(directory.resolve("key"), "cd".repeat(32) + "\n" + "ab".repeat(32));
         AccessKey bob = key("user add bob --allow read-write");
         awaitWrite(bob, "done");
         assertThat(write(ann)).isEqualTo("done");
@@ -400,6 +421,7 @@ class ClusterConfigIT {
                 .until(() -> run("cluster restore-config --archive " + archive).contains("bob"));
 
         lose("a", "b", "node", "cp");
+        Files.writeString(directory.resolve("key"), "cd".repeat(32));
         start("cp", "node", "a", "b");
         run("table create Orders -p id");
         assertThat(write(bob)).isEqualTo("UNAUTHENTICATED");

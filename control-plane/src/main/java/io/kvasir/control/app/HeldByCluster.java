@@ -66,7 +66,8 @@ final class HeldByCluster implements ConfigService.Holder {
         check.getConfigBuilder()
                 .setSettings(applySettings())
                 .setUsers(users.update(state.get().config().users()));
-        if (settings.current().users().isPresent()) {
+        if (settings.current().users().isPresent()
+                && check.getConfig().getUsers().getVersion() > 0) {
             check.getConfigBuilder().getUsersBuilder().setProblem(ClusterUsers.USES_FILE);
         }
         settings.check(check);

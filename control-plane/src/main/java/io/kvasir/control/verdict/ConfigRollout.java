@@ -102,7 +102,9 @@ public record ConfigRollout(List<CheckedServer> servers) {
         long settings = held.settings().getVersion();
         List<String> found =
                 Stream.of(
-                                users == 0 ? List.<ServerProgress>of() : ofUsers(users),
+                                users == 0
+                                        ? new ConfigRollout(following).ofUsers(0)
+                                        : ofUsers(users),
                                 ofSettings(held.settings()::containsValues, settings),
                                 new ConfigRollout(following).ofSettings(_ -> true, settings))
                         .flatMap(List::stream)

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,11 @@ final class HeldByCluster {
     private final AppliedSettings<RouterConfig> settings;
     private final ConfigFollower follower;
     private final ClusterUsers users = new ClusterUsers();
+    private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
+
+    /// Advances only while the archive is the one that the cluster wants: the former may have
+    /// leaked.
+    private volatile ClusterConfig archivable = ClusterConfig.getDefaultInstance();
 
     /// Blocks as [ConfigFollower#open] does.
     HeldByCluster(RouterConfig own, ServerTls tls, Closing parts) {
@@ -85,6 +91,7 @@ final class HeldByCluster {
         if (kept.keySet().removeAll(users.current().secrets().keySet())) {
             LOG.warn("Ignoring the keys of dynamodb-credentials that the cluster's users have too");
         }
+        localKeyIds.addAll(kept.keySet());
         return new Principals(users::current, kept);
     }
 
@@ -96,13 +103,20 @@ final class HeldByCluster {
                     access.setAuditLevel(changed.security().audit());
                     slow.setThreshold(changed.slowRequest());
                 };
-        parts.add(follower)
-                .start(held ->
-                        ConfigState.newBuilder()
-                                .setUsers(updateUsers(held))
-                                .setSettings(settings.update(held.getSettings(), router))
-                                .build());
-        jobs.archiveConfig(follower::current);
+        parts.add(follower).start(held -> apply(held, router));
+        jobs.archiveConfig(() -> archivable);
+    }
+
+    private ConfigState apply(ClusterConfig held, Consumer<RouterConfig> router) {
+        ConfigState state =
+                ConfigState.newBuilder()
+                        .setUsers(updateUsers(held))
+                        .setSettings(settings.update(held.getSettings(), router))
+                        .build();
+        if (settings.hasApplied(ClusterSetting.ARCHIVES, held.getSettings())) {
+            archivable = held;
+        }
+        return state;
     }
 
     private DocumentState updateUsers(ClusterConfig held) {
@@ -114,14 +128,23 @@ final class HeldByCluster {
                     .warnings(new Account(arns.region(), arns.account()))
                     .forEach(warning -> LOG.warn("The cluster's {}", warning));
         }
-        return own.security().users().isPresent()
-                ? state.toBuilder().setProblem(ClusterUsers.USES_FILE).build()
-                : state;
+        return state.toBuilder().setProblem(problem(state)).build();
     }
 
-    /// Local keys are meant to differ between routers.
+    private String problem(DocumentState state) {
+        if (own.security().users().isPresent()) {
+            return state.getVersion() == 0 ? "" : ClusterUsers.USES_FILE;
+        }
+        if (state.getVersion() == 0 && localKeyIds.isEmpty()) {
+            return "denies everybody, because the cluster has no users; add or import some";
+        }
+        return localKeyIds.stream().anyMatch(users.current().secrets()::containsKey)
+                ? "a user's key is also in its dynamodb-credentials, where no policy binds it"
+                : state.getProblem();
+    }
+
     void check(SelfCheck.Builder check) {
-        settings.check(check.setConfig(follower.state()).removeSettings("dynamodb-credentials"));
+        settings.check(check.setConfig(follower.state()));
     }
 
     ConfigEditor editor(RoutingCore core, Set<String> localKeys) {
@@ -133,7 +156,10 @@ final class HeldByCluster {
                     RouterConfig changed = settings.preview(change.getSetMap());
                     String archives = ClusterSetting.ARCHIVES.key();
                     if (change.containsSet(archives) || change.getResetList().contains(archives)) {
-                        ArchivesCheck.require(changed.jobs().archives(), core.map().tables());
+                        ArchivesCheck.require(
+                                config().jobs().archives(),
+                                changed.jobs().archives(),
+                                core.map().tables());
                     }
                 });
     }

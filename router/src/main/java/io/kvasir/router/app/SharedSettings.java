@@ -15,6 +15,10 @@ final class SharedSettings {
     static void report(
             InspectionService own, RouterConfig config, Set<String> regions, Set<String> keyIds) {
         DynamoDbConfig dynamodb = config.dynamodb();
+        Set<String> shared = new TreeSet<>(keyIds);
+        // Each machine has a key for its owner.
+        shared.removeIf(
+                id -> id.startsWith("owner-") && config.security().overridable().isPresent());
         own.share(
                         "archives",
                         config.jobs().archives().stream().map(SharedSettings::archive).toList())
@@ -22,7 +26,7 @@ final class SharedSettings {
                 .share("dynamodb-account", dynamodb.account())
                 .share(
                         "dynamodb-credentials",
-                        Hashing.sha256().hashUnencodedChars(new TreeSet<>(keyIds).toString()))
+                        Hashing.sha256().hashUnencodedChars(shared.toString()))
                 .share("dynamodb-region", dynamodb.region())
                 .share("encrypted-volumes", config.security().encryptedVolumes())
                 .share("regions", new TreeSet<>(regions))

@@ -2,14 +2,19 @@ package io.kvasir.router.config;
 
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.Errors;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// A check of a new value of the setting `archives`, before all routers switch to it.
 public final class ArchivesCheck {
@@ -17,32 +22,64 @@ public final class ArchivesCheck {
 
     private ArchivesCheck() {}
 
-    /// @throws InvalidArgumentException if an archive is invalid, one that is in use is missing, or
-    ///   the default one cannot be listed
-    public static void require(List<String> setting, Iterable<Table> tables) {
-        try (Archives archives = Archives.parse(setting)) {
-            List<String> names = archives.all().stream().map(Archive::name).toList();
-            for (Table table : tables) {
-                String used =
-                        table.managed().recovery().map(recovery -> recovery.archive()).orElse("");
-                if (!used.isEmpty() && !names.contains(used)) {
+    /// @throws InvalidArgumentException if an archive is unusable, or would lose its encryption or
+    ///   the history of a table
+    public static void require(List<String> before, List<String> after, Collection<Table> tables) {
+        Map<String, List<Table>> users =
+                tables.stream()
+                        .filter(table -> table.managed().recovery().isPresent())
+                        .collect(
+                                Collectors.groupingBy(
+                                        table -> table.managed().recovery().orElseThrow().archive(),
+                                        HashMap::new,
+                                        Collectors.toList()));
+        try (Archives old = Archives.parse(before);
+                Archives next = Archives.parse(after)) {
+            for (int i = 0; i < after.size(); i++) {
+                Archive archive = next.all().get(i);
+                BackupStore store = BackupStore.of(archive);
+                if (!store.isEncrypted()
+                        && old.all().stream()
+                                .anyMatch(each ->
+                                        each.name().equals(archive.name())
+                                                && each.keyFile().isPresent())) {
                     throw new InvalidArgumentException(
-                            "table %s uses the archive %s for point-in-time recovery; keep that archive, or switch the recovery off first"
-                                    .formatted(table.name(), used));
+                            "the archive "
+                                    + archive.name()
+                                    + " is encrypted; keep its key-file, or use another name");
+                }
+                List<Table> archived = users.remove(archive.name());
+                if (archived != null && !before.contains(after.get(i))) {
+                    probe(archive, () -> requireHistory(store, archived));
+                } else if (i == 0) {
+                    probe(archive, () -> ConfigCopies.clusters(store));
                 }
             }
-            List<BackupStore> stores = archives.all().stream().map(BackupStore::of).toList();
-            if (!stores.isEmpty()) {
-                probe(names.getFirst(), stores.getFirst());
-            }
+        }
+        users.forEach((name, archived) -> {
+            throw new InvalidArgumentException(
+                    "table %s uses the archive %s for point-in-time recovery; keep that archive, or switch the recovery off first"
+                            .formatted(archived.getFirst().name(), name));
+        });
+    }
+
+    /// One readable manifest shows that the location and the key are right.
+    private static void requireHistory(BackupStore store, List<Table> tables) {
+        if (tables.stream()
+                .map(table -> new TableArchive(store, table.id()))
+                .allMatch(table -> table.withTimeline(table::newestManifest).isEmpty())) {
+            throw new InvalidArgumentException(
+                    "it lacks the point-in-time recovery of table "
+                            + tables.getFirst().name()
+                            + "; copy the archive there, or switch the recovery off first");
         }
     }
 
     /// Uses a platform thread, because a file system can hang.
-    private static void probe(String name, BackupStore store) {
+    private static void probe(Archive archive, Runnable read) {
         String problem =
-                CompletableFuture.supplyAsync(
-                                () -> ConfigCopies.clusters(store),
+                CompletableFuture.runAsync(
+                                read,
                                 Thread.ofPlatform().daemon().name("kvasir-archive-probe")::start)
                         .handle((_, failure) ->
                                 failure == null
@@ -55,7 +92,7 @@ public final class ArchivesCheck {
                         .join();
         if (!problem.isEmpty()) {
             throw new InvalidArgumentException(
-                    "the router cannot list the archive " + name + ": " + problem);
+                    "the router cannot use the archive " + archive.name() + ": " + problem);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.jobs.backup;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
@@ -94,6 +95,7 @@ public final class Backups implements AutoCloseable {
     private final BackupThreads threads = new BackupThreads();
     private final Semaphore itemRestores = new Semaphore(1, true);
     private long clockUpdatedNanos;
+    private volatile Optional<Archive> defaultArchive = Optional.empty();
     private volatile SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
     private volatile Supplier<List<HealthProblem>> problems = List::of;
 
@@ -125,6 +127,7 @@ public final class Backups implements AutoCloseable {
         SequencedMap<String, BackupStore> opened = new LinkedHashMap<>();
         archives.all().forEach(archive -> opened.put(archive.name(), BackupStore.of(archive)));
         stores = opened;
+        defaultArchive = archives.all().stream().findFirst();
     }
 
     public boolean hasArchives() {
@@ -140,9 +143,10 @@ public final class Backups implements AutoCloseable {
                 Duration.ofSeconds(1),
                 () -> {
                     ClusterConfig config = source.get();
-                    var first = stores.firstEntry();
-                    if (first != null && !List.of(first, config).equals(copied.get())) {
-                        ConfigCopies.write(first.getValue(), config);
+                    Optional<Archive> first = defaultArchive;
+                    if (first.isPresent() && !List.of(first, config).equals(copied.get())) {
+                        // Reads the key file again, so that new secrets never get a replaced key.
+                        ConfigCopies.write(BackupStore.of(first.get()), config);
                         copied.set(List.of(first, config));
                     }
                 });

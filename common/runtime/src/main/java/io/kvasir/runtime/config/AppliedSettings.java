@@ -37,6 +37,10 @@ public final class AppliedSettings<C> {
         return current;
     }
 
+    public boolean hasApplied(ClusterSetting setting, ConfigDocument wanted) {
+        return Objects.equals(inForce.get(setting.key()), wanted.getValuesMap().get(setting.key()));
+    }
+
     /// Removes the overridden settings from a self-check, because the servers' own values of them
     /// may differ.
     public void check(SelfCheck.Builder check) {

@@ -10,6 +10,7 @@ import io.kvasir.proto.internal.v1.DocumentState;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
 import io.kvasir.proto.internal.v1.FetchConfigResponse;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,6 +38,10 @@ public final class ConfigFollower implements AutoCloseable {
     private volatile ClusterConfig current = ClusterConfig.getDefaultInstance();
     private volatile ConfigState state = ConfigState.getDefaultInstance();
     private boolean hasDiverged;
+
+    /// The leader's version of the users in its last response.
+    private long usersOfLeader;
+
     private boolean isFailing;
     private @Nullable Thread thread;
 
@@ -126,6 +131,7 @@ public final class ConfigFollower implements AutoCloseable {
             hasDiverged = theirs.getCluster() != 0;
             return;
         }
+        keepIfLost(theirs.getUsers().getVersion(), response.getRecoveredVersion());
         current =
                 theirs.toBuilder()
                         .setUsers(newer(current.getUsers(), theirs.getUsers()))
@@ -139,6 +145,25 @@ public final class ConfigFollower implements AutoCloseable {
         if (ahead > 0 && !hasDiverged) {
             var _ = leader.call(ConfigStoreGrpc.getRestoreConfigMethod(), current, TIMEOUT);
         }
+    }
+
+    /// Keeps users that are about to be overwritten, if a recovered cluster may never have had
+    /// them.
+    private void keepIfLost(long next, long recovered) {
+        long own = current.getUsers().getVersion();
+        if (usersOfLeader < own && own < recovered && recovered < next) {
+            Path kept = Path.of(file.path() + ".before-recovery");
+            LOG.warn(
+                    "The users were changed after a recovery, possibly without version {} of this server; keeping that in {}",
+                    own,
+                    kept);
+            try {
+                new ConfigFile(kept).write(current);
+            } catch (IOException e) {
+                LOG.warn("Cannot write {}: {}", kept, e.toString());
+            }
+        }
+        usersOfLeader = next;
     }
 
     private static ConfigDocument newer(ConfigDocument own, ConfigDocument theirs) {

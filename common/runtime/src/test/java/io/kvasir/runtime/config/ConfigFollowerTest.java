@@ -115,6 +115,17 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
     }
 
     @Test
+    void setsAsideUsersThatARecoveredClusterNeverReceived() throws IOException {
+        restart();
+        held = config(1, 1001);
+        recoveredVersion = 1000;
+
+        assertThat(restart().current()).isEqualTo(held);
+        assertThat(new ConfigFile(directory.resolve("copy.before-recovery")).read())
+                .contains(config(1, 10));
+    }
+
+    @Test
     void appliesWhatItCannotStoreAndRetries() throws IOException {
         Path obstacle = Files.createDirectories(directory.resolve("copy.next/obstacle"));
         ConfigFollower follower = restart();
