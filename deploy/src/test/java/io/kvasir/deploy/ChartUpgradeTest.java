@@ -135,7 +135,7 @@ class ChartUpgradeTest {
         assertAccepted("{nodes: {replicas: 5}, allowRemovingAuthentication: true}");
 
         String held =
-                "{nodes: {replicas: 5}, clusterConfig: true, tls: {mode: require, certManager: {enabled: true}}}";
+                "{nodes: {replicas: 5}, clusterConfig: true, tls: {mode: require, memberSecret: m, routerSecret: r}}";
         kubernetes.addArgument("kv-node", "--tls=require");
         kubernetes.addArgument("kv-control-plane", "--tls=require");
         assertRejected(held, "kvasir user import");

@@ -14,7 +14,7 @@ public final class Rollout {
         if (!servers.isEmpty()) {
             screen.err()
                     .printf(
-                            "in force on %d of %d servers%n",
+                            "%d of %d servers are up to date%n",
                             servers.size() - behind.size(), servers.size());
         }
         for (ServerProgress each : behind) {
