@@ -193,4 +193,5 @@ recovery() {
 "$3"
 step "check all acknowledged writes"
 sdk check
-! grep -F -e INSECURE -e level=ERROR -e "$AWS_SECRET_ACCESS_KEY" -e "$(cat "$folder/token")" "$folder"/m*.log
+# Until a recovery ends, routers report the empty control plane as an error.
+! grep -F -e INSECURE -e level=ERROR -e "$AWS_SECRET_ACCESS_KEY" -e "$(cat "$folder/token")" "$folder"/m*.log | grep -v 'has the map of cluster'
