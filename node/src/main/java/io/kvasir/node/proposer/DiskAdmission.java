@@ -16,7 +16,6 @@ import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -95,18 +94,13 @@ public record DiskAdmission(String self, LocalDisk disk, IntFunction<String> tab
             case FeedStep step -> step.puts().isEmpty() ? DiskPressure.EXHAUSTED : DiskPressure.LOW;
             // Its actions are not known here, and the records of rejected ones also take space.
             case TransactionStep.Begin _ -> DiskPressure.LOW;
-            case TransactionStep.Commit commit when commit.begin().isPresent() ->
-                    Collections.min(List.of(limit(commit.begin().get()), limitOfActions(commit)));
-            case TransactionStep step -> limitOfActions(step);
+            case TransactionStep step ->
+                    step.actions().stream()
+                            .filter(action -> !action.checkOnly())
+                            .map(action -> limit(action.command()))
+                            .min(Comparator.naturalOrder())
+                            .orElse(DiskPressure.EXHAUSTED);
         };
-    }
-
-    private DiskPressure limitOfActions(TransactionStep step) {
-        return step.actions().stream()
-                .filter(action -> !action.checkOnly())
-                .map(action -> limit(action.command()))
-                .min(Comparator.naturalOrder())
-                .orElse(DiskPressure.EXHAUSTED);
     }
 
     private String table(WriteCommand write) {

@@ -23,13 +23,11 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.TransactAction;
 import io.kvasir.proto.internal.v1.TransactActionResult;
-import io.kvasir.proto.internal.v1.TransactBegin;
 import io.kvasir.proto.internal.v1.TransactFinish;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A codec between wire transaction steps and the steps that the leader evaluates.
@@ -50,17 +48,19 @@ public final class Steps {
                             wire.getExecute().getFingerprint(),
                             wire.getExecute().getClientToken(),
                             actions(wire.getExecute().getActionsList()));
-            case BEGIN -> begin(id, wire.getBegin());
+            case BEGIN ->
+                    new TransactionStep.Begin(
+                            id,
+                            wire.getBegin().getFingerprint(),
+                            wire.getBegin().getClientToken(),
+                            keys(wire.getBegin().getKeysList()));
             case PREPARE ->
                     new TransactionStep.Prepare(id, actions(wire.getPrepare().getActionsList()));
             case COMMIT ->
                     new TransactionStep.Commit(
                             id,
                             actions(wire.getCommit().getActionsList()),
-                            locks(wire.getCommit().getLocksList()),
-                            wire.getCommit().hasBegin()
-                                    ? Optional.of(begin(id, wire.getCommit().getBegin()))
-                                    : Optional.empty());
+                            locks(wire.getCommit().getLocksList()));
             case DECIDE ->
                     new TransactionStep.Decide(
                             id,
@@ -85,11 +85,6 @@ public final class Steps {
         return new TransactionStep.Finish(
                 Stream.concat(Stream.of(first), wire.getOthersList().stream().map(Steps::id))
                         .toList());
-    }
-
-    private static TransactionStep.Begin begin(TransactionId id, TransactBegin wire) {
-        return new TransactionStep.Begin(
-                id, wire.getFingerprint(), wire.getClientToken(), keys(wire.getKeysList()));
     }
 
     public static List<TransactAction> actionsOf(TransactRequest request) {

@@ -19,8 +19,8 @@ class TransactionCostTest {
     private static final Duration MOMENT = Duration.ofSeconds(2);
 
     @Test
-    void twoPartitionsTakeThreeEntries() {
-        with(Level.OF_BUILD, run -> assertThat(run.entriesPerTransaction(0, 2)).isLessThan(3.3));
+    void transactionsShareTheirFinishSteps() {
+        with(Level.OF_BUILD, run -> assertThat(run.entriesPerTransaction(0, 2)).isLessThan(4.3));
     }
 
     @Test
@@ -54,36 +54,6 @@ class TransactionCostTest {
                     run.routers.getFirst().core.close();
                     run.simulation().runFor(Duration.ofMillis(100));
                     assertThat(run.unfinished()).isZero();
-                });
-    }
-
-    @Test
-    void oneSweepReleasesAllLocksOfAnAttemptWithoutARecord() {
-        with(
-                Level.OF_BUILD,
-                run -> {
-                    run.transact(0, 1);
-                    run.begin(false, 0, 2, 3, 4, 5);
-                    assertThat(run.simulation().runUntil(() -> run.locks() == 4, MOMENT)).isTrue();
-                    run.routers.getFirst().host.kill();
-                    assertThat(run.unfinished()).isZero();
-                    assertThat(
-                                    run.simulation()
-                                            .runUntil(() -> run.locks() < 4, Duration.ofMinutes(1)))
-                            .isTrue();
-                    run.simulation().runFor(Duration.ofMillis(100));
-                    assertThat(run.locks()).isZero();
-                });
-    }
-
-    @Test
-    void silentPartitionGetsItsBeginStepFirst() {
-        with(
-                Level.OF_BUILD,
-                run -> {
-                    long before = run.entries();
-                    run.transact(0, 2);
-                    assertThat(run.entries() - before).isEqualTo(4);
                 });
     }
 
@@ -131,15 +101,15 @@ class TransactionCostTest {
 
         /// Returns once no step is in flight, so that transactions cannot share entries by chance.
         void transact(int... items) {
-            begin(true, items);
+            begin(items);
             await(
                     () -> areClientsDone() && routers.getFirst().core.inFlight() == 0,
                     "the transaction does not end");
         }
 
-        void begin(boolean withToken, int... items) {
+        void begin(int... items) {
             addClient(routers::getFirst, 1)
-                    .transact(IntStream.of(items).mapToObj(keys::get).toList(), withToken);
+                    .transact(IntStream.of(items).mapToObj(keys::get).toList(), true);
         }
 
         void split(int item) {

@@ -72,11 +72,6 @@ final class PreparePhase {
         return new Step.Prepare(id, parts.subList(responded, end), true);
     }
 
-    /// Whether a commit step can follow the first round.
-    boolean commitsAfterOneRound() {
-        return !serial && toLock < parts.size();
-    }
-
     /// The parts without a response.
     List<StepPart> rest() {
         return parts.subList(responded, parts.size());

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
-import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactionId;
@@ -38,18 +37,12 @@ public final class TransactionCoordinator {
     static final long SINGLE_ENTRY_BYTES_MAX = 800 * 1024;
 
     private final Predicate<List<Bytes>> areTogether;
-    private final Predicate<Bytes> mayBeginLate;
     private final RandomGenerator random;
     private final RetryBudget budget = new RetryBudget();
 
     /// @param areTogether whether one partition holds all keys, according to the cached map
-    /// @param mayBeginLate whether a commit step for this first item may carry the begin step
-    public TransactionCoordinator(
-            Predicate<List<Bytes>> areTogether,
-            Predicate<Bytes> mayBeginLate,
-            RandomGenerator random) {
+    public TransactionCoordinator(Predicate<List<Bytes>> areTogether, RandomGenerator random) {
         this.areTogether = areTogether;
-        this.mayBeginLate = mayBeginLate;
         this.random = random;
     }
 
@@ -78,9 +71,7 @@ public final class TransactionCoordinator {
                 !state.apart()
                         && transaction.bytes() <= SINGLE_ENTRY_BYTES_MAX
                         && areTogether.test(transaction.keys());
-        return inOneEntry
-                ? inOneEntry(state, id)
-                : new Protocol.Now<>(nowNanos -> new TwoPhases(state, id, nowNanos).start());
+        return inOneEntry ? inOneEntry(state, id) : inTwoPhases(state, id);
     }
 
     private static Protocol<TransactionOutcome> end(
@@ -132,148 +123,56 @@ public final class TransactionCoordinator {
         return code == ErrorCode.WRONG_PARTITION || code == ErrorCode.LIMIT_EXCEEDED;
     }
 
-    /// One attempt in two phases.
-    private final class TwoPhases {
-        private final CoordinatorState state;
-        private final TransactionId id;
-        private final long startNanos;
-        private final PreparePhase phase;
-        private final Step.Begin begin;
+    private Protocol<TransactionOutcome> inTwoPhases(CoordinatorState state, TransactionId id) {
+        Transaction transaction = state.transaction();
+        Step begin =
+                new Step.Begin(
+                        id,
+                        transaction.fingerprint(),
+                        transaction.token().isPresent(),
+                        transaction.keys());
+        PreparePhase phase = new PreparePhase(id, state, areTogether);
+        return new Protocol.Now<>(begunNanos ->
+                new Send<>(
+                        List.of(begin, phase.nextRound()),
+                        Within.DEADLINE,
+                        outcomes -> begun(state, id, phase, begunNanos, outcomes)));
+    }
 
-        /// How long the attempt had run when it sent its begin step.
-        private long unrecordedMs;
-
-        TwoPhases(CoordinatorState state, TransactionId id, long startNanos) {
-            Transaction transaction = state.transaction();
-            this.state = state;
-            this.id = id;
-            this.startNanos = startNanos;
-            this.phase = new PreparePhase(id, state, areTogether);
-            this.begin =
-                    new Step.Begin(
-                            id,
-                            transaction.fingerprint(),
-                            transaction.token().isPresent(),
-                            transaction.keys());
-        }
-
-        /// Only attempt 1 delays its begin step, because every record rejects that number. It thus
-        /// cannot commit after another call with its token was canceled.
-        Protocol<TransactionOutcome> start() {
-            if (id.getNumber() == 1
-                    && phase.commitsAfterOneRound()
-                    && mayBeginLate.test(ItemCodec.fromWire(id.getHome()))) {
-                return Protocol.send(phase.nextRound(), Within.DEADLINE)
-                        .then(round -> new Protocol.Now<>(nowNanos -> beginLate(round, nowNanos)));
-            }
-            return new Send<>(
-                    List.of(begin, phase.nextRound()),
-                    Within.DEADLINE,
-                    outcomes -> begun(outcomes.getFirst().getFirst(), outcomes.getLast()));
-        }
-
-        private Protocol<TransactionOutcome> beginLate(List<StepOutcome> round, long nowNanos) {
-            unrecordedMs = Duration.ofNanos(nowNanos - startNanos).toMillis();
-            return round.stream().allMatch(ActionResponses::isAccepted) && isAlive(nowNanos)
-                    ? commit(phase.add(round).locks(state.transaction()), Optional.of(begin))
-                    : Protocol.send(begin, Within.DEADLINE)
-                            .then(outcomes -> begun(outcomes.getFirst(), round));
-        }
-
-        private boolean isAlive(long nowNanos) {
-            return nowNanos - startNanos < LIFETIME.toNanos();
-        }
-
-        /// @param round the outcomes of the first prepares
-        private Protocol<TransactionOutcome> begun(StepOutcome begun, List<StepOutcome> round) {
-            Optional<TransactRecord> other = otherAttempt(begun);
-            if (other.isPresent()) {
-                return yieldTo(other.get(), phase.add(round).locks(state.transaction()));
-            }
-            boolean pending =
-                    TransactionRecovery.record(begun)
-                            .filter(record -> record.getState() == TransactRecord.State.PENDING)
-                            .isPresent();
-            Protocol<ActionResponses> rounds =
-                    pending
-                            ? phase.after(round, ActionResponses.hasCommitStep(begun))
-                            : new Done<>(phase.add(round));
-            return rounds.then(responses -> {
-                List<PreparedKey> locks = responses.locks(state.transaction());
-                if (!pending || !responses.areAccepted()) {
-                    return abort(locks, unprepared(state, id, begun, responses));
-                }
-                return new Protocol.Now<>(nowNanos ->
-                        isAlive(nowNanos)
-                                ? commit(locks, Optional.empty())
-                                : abort(
-                                        locks,
-                                        retry(state.certain(), id, "the attempt took too long")));
-            });
-        }
-
-        private Optional<TransactRecord> otherAttempt(StepOutcome outcome) {
-            return TransactionRecovery.record(outcome)
-                    .filter(record -> !TransactionRecovery.isOf(record, id));
-        }
-
-        /// Continues after the begin step was rejected. A call that aborted while this attempt had
-        /// no record may have reported the transaction as canceled, so it must stay canceled.
-        private Protocol<TransactionOutcome> yieldTo(
-                TransactRecord other, List<PreparedKey> locks) {
-            boolean overtaken =
-                    other.getState() == TransactRecord.State.ABORTED
-                            && other.getAgeMs() < unrecordedMs;
+    /// @param outcomes those of the begin step and of the first round
+    private Protocol<TransactionOutcome> begun(
+            CoordinatorState state,
+            TransactionId id,
+            PreparePhase phase,
+            long begunNanos,
+            List<List<StepOutcome>> outcomes) {
+        StepOutcome begun = outcomes.getFirst().getFirst();
+        Optional<TransactRecord> record = TransactionRecovery.record(begun);
+        if (record.isPresent() && !TransactionRecovery.isOf(record.get(), id)) {
+            List<PreparedKey> locks = phase.add(outcomes.getLast()).locks(state.transaction());
             return TransactionRecovery.release(id, locks, Within.CLEAN_UP)
-                    .then(released ->
-                            overtaken
-                                    ? end(state, inProgress())
-                                    : afterEarlier(state.certain(), id, other));
+                    .then(released -> afterEarlier(state.certain(), id, record.get()));
         }
-
-        private Protocol<TransactionOutcome> abort(
-                List<PreparedKey> locks, Protocol<TransactionOutcome> following) {
-            return new Protocol.First<>(TransactionRecovery.abort(id, locks), following);
-        }
-
-        /// @param first the begin step, unless it was sent
-        private Protocol<TransactionOutcome> commit(
-                List<PreparedKey> locks, Optional<Step.Begin> first) {
-            List<StepPart> rest = phase.rest();
-            Step step =
-                    rest.isEmpty()
-                            ? new Step.Decide(id, true, locks)
-                            : new Step.Commit(id, rest, locks, first);
-            return Protocol.send(step, Within.DEADLINE)
-                    .then(outcomes -> {
-                        ActionResponses responses = phase.add(outcomes.subList(0, rest.size()));
-                        StepOutcome decision = outcomes.getFirst();
-                        // A retry must find its earlier commit even if its actions are throttled.
-                        Protocol<List<StepOutcome>> begun =
-                                first.isPresent() && decision instanceof StepOutcome.Failed
-                                        ? Protocol.send(begin, Within.DEADLINE)
-                                        : new Done<>(outcomes);
-                        return begun.then(found ->
-                                otherAttempt(found.getFirst())
-                                        .map(other -> yieldTo(other, locks))
-                                        .orElseGet(() -> decided(decision, locks, responses)));
-                    });
-        }
-
-        private Protocol<TransactionOutcome> decided(
-                StepOutcome decision, List<PreparedKey> locks, ActionResponses responses) {
-            CoordinatorState known = state.certain();
-            if (decision instanceof StepOutcome.Failed failed) {
-                return undecided(known, id, locks, responses, failed);
+        boolean pending =
+                record.isPresent() && record.get().getState() == TransactRecord.State.PENDING;
+        Protocol<ActionResponses> rounds =
+                pending
+                        ? phase.after(outcomes.getLast(), ActionResponses.hasCommitStep(begun))
+                        : new Done<>(phase.add(outcomes.getLast()));
+        return rounds.then(responses -> {
+            List<PreparedKey> locks = responses.locks(state.transaction());
+            if (!pending || !responses.areAccepted()) {
+                return new Protocol.First<>(
+                        TransactionRecovery.abort(id, locks),
+                        unprepared(state, id, begun, responses));
             }
-            Optional<TransactRecord> record = TransactionRecovery.record(decision);
-            if (record.isEmpty()) {
-                return abort(locks, rejected(known, id, responses));
-            }
-            return record.get().getState() == TransactRecord.State.COMMITTED
-                    ? committed(known, id, record.get(), responses.results())
-                    : abort(locks, retry(known, id, "the attempt was aborted"));
-        }
+            return new Protocol.Now<>(nowNanos ->
+                    nowNanos - begunNanos < LIFETIME.toNanos()
+                            ? commit(state.certain(), id, phase, locks)
+                            : new Protocol.First<>(
+                                    TransactionRecovery.abort(id, locks),
+                                    retry(state.certain(), id, "the attempt took too long")));
+        });
     }
 
     /// Decides what follows an attempt that was aborted during the prepare phase.
@@ -305,6 +204,33 @@ public final class TransactionCoordinator {
         return !overLimit && RetryRules.mayRetry(failure, Idempotency.SAFE)
                 ? again(state.next(id, 0, outcome))
                 : end(state, outcome);
+    }
+
+    private Protocol<TransactionOutcome> commit(
+            CoordinatorState state, TransactionId id, PreparePhase phase, List<PreparedKey> locks) {
+        List<StepPart> rest = phase.rest();
+        Step step =
+                rest.isEmpty()
+                        ? new Step.Decide(id, true, locks)
+                        : new Step.Commit(id, rest, locks);
+        return Protocol.send(step, Within.DEADLINE)
+                .then(outcomes -> {
+                    ActionResponses responses = phase.add(outcomes.subList(0, rest.size()));
+                    if (outcomes.getFirst() instanceof StepOutcome.Failed failed) {
+                        return undecided(state, id, locks, responses, failed);
+                    }
+                    Optional<TransactRecord> record =
+                            TransactionRecovery.record(outcomes.getFirst());
+                    if (record.isPresent()
+                            && record.get().getState() == TransactRecord.State.COMMITTED) {
+                        return committed(state, id, record.get(), responses.results());
+                    }
+                    return new Protocol.First<>(
+                            TransactionRecovery.abort(id, locks),
+                            record.isEmpty()
+                                    ? rejected(state, id, responses)
+                                    : retry(state, id, "the attempt was aborted"));
+                });
     }
 
     /// Continues after a commit step failed. If it may still take effect, only the record can tell
@@ -392,7 +318,7 @@ public final class TransactionCoordinator {
             if (abandoned) {
                 int next = i + 1;
                 Bytes key = transaction.parts().get(i).key();
-                return TransactionRecovery.recover(error.get().getLockedBy(), List.of(key))
+                return TransactionRecovery.recover(error.get().getLockedBy(), Optional.of(key))
                         .then(done -> recoverAbandonedLocks(transaction, responses, next));
             }
         }

@@ -39,11 +39,10 @@ public final class TransactionRecovery {
 
     /// Completes an attempt if it is committed, otherwise aborts it, and releases its locks.
     ///
-    /// @param locked items that the attempt is known to have locked. It may have no record that
-    ///   lists them.
-    public static Protocol<Recovery> recover(TransactionId id, List<Bytes> locked) {
+    /// @param locked an item that the attempt is known to have locked, if any
+    public static Protocol<Recovery> recover(TransactionId id, Optional<Bytes> locked) {
         List<PreparedKey> seen =
-                locked.stream().distinct().map(key -> new PreparedKey(key, 0)).toList();
+                locked.map(key -> List.of(new PreparedKey(key, 0))).orElse(List.of());
         return Protocol.send(new Step.Decide(id, false, seen), Within.DEADLINE)
                 .then(outcomes ->
                         record(outcomes.getFirst())

@@ -33,7 +33,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of the coordinator's and recovery's next steps for scripted responses.
 class TransactionProtocolTest {
@@ -46,7 +45,6 @@ class TransactionProtocolTest {
 
     private final List<Step> requested = new ArrayList<>();
     private Level level = Level.FIRST;
-    private Duration stepTime = Duration.ZERO;
     private final Transaction transaction =
             new Transaction(
                     List.of(
@@ -371,85 +369,9 @@ class TransactionProtocolTest {
     }
 
     @Test
-    void commitCarriesTheBeginStep() {
-        level = Level.COMBINED_STEPS;
-        assertInstanceOf(Committed.class, write(false, this::fine));
-        assertEquals(List.of(), keys(Step.Begin.class));
-        assertTrue(assertInstanceOf(Step.Commit.class, requested.get(1)).begin().isPresent());
-    }
-
-    @Test
-    void retryFindsItsCommitAlthoughItsConditionFailsNow() {
-        level = Level.COMBINED_STEPS;
-        assertInstanceOf(
-                Committed.class,
-                write(
-                        false,
-                        step ->
-                                step instanceof Step.Prepare
-                                        ? rejected(ErrorCode.CONDITION_FAILED)
-                                        : recorded(other(TransactRecord.State.COMMITTED))));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void retryThatFindsItsCommitDiscardsItsOwnLocks(boolean throttled) {
-        level = Level.COMBINED_STEPS;
-        StepOutcome earlier = recorded(other(TransactRecord.State.COMMITTED));
-        var outcome =
-                write(
-                        false,
-                        step ->
-                                switch (step) {
-                                    case Step.Commit _ ->
-                                            throttled ? failed(ErrorCode.THROTTLED) : earlier;
-                                    case Step.Begin _ -> earlier;
-                                    default -> fine(step);
-                                });
-        assertEquals(new Committed(List.of()), outcome);
-        assertEquals(
-                new Step.Resolve(
-                        requested.getFirst().transaction(),
-                        false,
-                        List.of(new PreparedKey(HIGH, 5)),
-                        0),
-                requested.getLast());
-    }
-
-    @Test
-    void callStaysCanceledIfAnotherAbortedWhileItPrepared() {
-        level = Level.COMBINED_STEPS;
-        stepTime = Duration.ofMillis(100);
-        assertEquals(ErrorCode.TRANSACTION_IN_PROGRESS, code(writeAfterAbort(99)));
-        assertInstanceOf(Committed.class, writeAfterAbort(100));
-    }
-
-    private TransactionOutcome writeAfterAbort(long ageMs) {
-        var aborted = other(TransactRecord.State.ABORTED).toBuilder().setAgeMs(ageMs).build();
-        return write(
-                false,
-                step ->
-                        step instanceof Step.Commit && number(step) == 1
-                                ? recorded(aborted)
-                                : fine(step));
-    }
-
-    @Test
-    void attemptPastItsLifetimeSendsNoCommit() {
-        level = Level.COMBINED_STEPS;
-        stepTime = TransactionCoordinator.LIFETIME;
-        assertEquals(ErrorCode.UNAVAILABLE, code(write(false, this::fine)));
-        assertEquals(List.of(), keys(Step.Commit.class));
-    }
-
-    @Test
     void lastingContentionUsesUpTheRetryBudget() {
         level = Level.COMMIT_STEP;
-        var coordinator =
-                new TransactionCoordinator(
-                        keys -> true,
-                        home -> level.has(Level.COMBINED_STEPS),
-                        new SplittableRandom(1));
+        var coordinator = new TransactionCoordinator(keys -> true, new SplittableRandom(1));
         int calls = 200;
         for (int i = 0; i < calls; i++) {
             assertInstanceOf(
@@ -479,10 +401,7 @@ class TransactionProtocolTest {
 
     private TransactionOutcome write(boolean together, Function<Step, StepOutcome> responses) {
         return run(
-                new TransactionCoordinator(
-                                keys -> together,
-                                home -> level.has(Level.COMBINED_STEPS),
-                                new SplittableRandom(1))
+                new TransactionCoordinator(keys -> together, new SplittableRandom(1))
                         .write(transaction),
                 responses);
     }
@@ -504,8 +423,7 @@ class TransactionProtocolTest {
                     at = send.following().apply(outcomes);
                 }
                 case Protocol.Pause<T> pause -> at = pause.following().apply(true);
-                case Protocol.Now<T> now ->
-                        at = now.following().apply(stepTime.toNanos() * requested.size());
+                case Protocol.Now<T> now -> at = now.following().apply(0);
                 case Protocol.Background<T> background -> {
                     var _ = run(background.background(), responses);
                     at = background.following();

@@ -6,7 +6,6 @@ import io.kvasir.node.partition.transaction.LockedKey;
 import io.kvasir.node.partition.transaction.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// One step of a transaction on one partition. Each step is idempotent and commits in one log
 /// entry.
@@ -121,12 +120,7 @@ public sealed interface TransactionStep extends LeaderCommand {
     ///
     /// @param actions one of them is on the transaction's first item
     /// @param locks the locks of all other items
-    /// @param begin the attempt's begin step, if it is to be evaluated first
-    record Commit(
-            TransactionId transaction,
-            List<Action> actions,
-            List<LockedKey> locks,
-            Optional<Begin> begin)
+    record Commit(TransactionId transaction, List<Action> actions, List<LockedKey> locks)
             implements TransactionStep {
         public Commit {
             actions = List.copyOf(actions);

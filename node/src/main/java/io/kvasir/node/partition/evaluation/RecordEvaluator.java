@@ -30,6 +30,11 @@ final class RecordEvaluator {
         return stored == null ? null : TransactionRecord.decode(key, stored);
     }
 
+    static boolean isPending(TransactionId id, Function<Bytes, @Nullable Bytes> view) {
+        TransactionRecord known = record(id, view);
+        return known != null && known.isOf(id) && known.state() == State.PENDING;
+    }
+
     private static TransactionRecord pendingRecord(TransactionStep.Begin begin, long nowMs) {
         return new TransactionRecord(
                 begin.transaction(),
@@ -144,32 +149,11 @@ final class RecordEvaluator {
         TransactionId id = begin.transaction();
         TransactionRecord known = record(id, view);
         if (known != null && !isReplaceable(known, id)) {
-            StepEvaluation rejection = rejection(known, id, nowMs);
-            return known.isOf(id) ? rejection : rejection.and(fence(id, nowMs));
+            return rejection(known, id, nowMs);
         }
-        if (begin.clientToken()) {
-            StepEvaluation mismatch = tokenMismatch(id, begin.fingerprint(), nowMs, view);
-            if (mismatch != null) {
-                return mismatch.and(fence(id, nowMs));
-            }
-            if (record(fenceId(id), view) != null) {
-                return put(
-                        TransactionRecord.aborted(id, begin.fingerprint(), nowMs, List.of()),
-                        nowMs);
-            }
-        }
-        return put(pendingRecord(begin, nowMs), nowMs);
-    }
-
-    /// Returns an aborted record under the attempt's own id. The earlier use of a token that
-    /// rejects an attempt may expire at any moment. A late step could then commit the attempt,
-    /// although its locks were released.
-    private static List<Mutation> fence(TransactionId id, long nowMs) {
-        return List.of(mutation(TransactionRecord.aborted(fenceId(id), 0, nowMs, List.of())));
-    }
-
-    private static TransactionId fenceId(TransactionId id) {
-        return new TransactionId(id.home(), id.attempt(), id.number(), id.attempt());
+        StepEvaluation tokenMismatch =
+                begin.clientToken() ? tokenMismatch(id, begin.fingerprint(), nowMs, view) : null;
+        return tokenMismatch == null ? put(pendingRecord(begin, nowMs), nowMs) : tokenMismatch;
     }
 
     /// @param version higher than the versions of all locks, unless one of them is too far ahead
@@ -184,16 +168,11 @@ final class RecordEvaluator {
             return put(TransactionRecord.aborted(id, 0, nowMs, decide.locks()), nowMs);
         }
         if (!known.isOf(id)) {
-            return decideOtherAttempt(decide, known, nowMs).and(fence(id, nowMs));
+            return decideOtherAttempt(decide, known, nowMs);
         }
         if (known.state() != State.PENDING) {
             return StepEvaluation.unchanged(recorded(known, nowMs));
         }
-        return decidePending(decide, known, version, nowMs);
-    }
-
-    static StepEvaluation decidePending(
-            TransactionStep.Decide decide, TransactionRecord known, long version, long nowMs) {
         if (!decide.commit()) {
             return put(known.aborted(nowMs), nowMs);
         }
@@ -229,8 +208,8 @@ final class RecordEvaluator {
     }
 
     static StepEvaluation inspect(
-            TransactionId id, long nowMs, Function<Bytes, @Nullable Bytes> view) {
-        TransactionRecord known = record(id, view);
+            TransactionStep.Inspect inspect, long nowMs, Function<Bytes, @Nullable Bytes> view) {
+        TransactionRecord known = record(inspect.transaction(), view);
         return StepEvaluation.unchanged(
                 known == null ? new TransactionResult.Unrecorded() : recorded(known, nowMs));
     }

@@ -13,8 +13,6 @@ import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.partition.transaction.LockRecord.Prepared;
 import io.kvasir.node.partition.transaction.LockedKey;
-import io.kvasir.node.partition.transaction.TransactionId;
-import io.kvasir.node.partition.transaction.TransactionRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
@@ -58,8 +56,7 @@ public final class TransactionEvaluator {
             case TransactionStep.Decide decide -> decide(decide, context);
             case TransactionStep.Resolve resolve -> resolve(resolve, context.version(), view);
             case TransactionStep.Finish finish -> RecordEvaluator.finish(finish, nowMs, view);
-            case TransactionStep.Inspect inspect ->
-                    RecordEvaluator.inspect(inspect.transaction(), nowMs, view);
+            case TransactionStep.Inspect inspect -> RecordEvaluator.inspect(inspect, nowMs, view);
         };
     }
 
@@ -91,26 +88,14 @@ public final class TransactionEvaluator {
 
     /// A rejection aborts the attempt, so that a late duplicate cannot commit it.
     private static StepEvaluation commit(TransactionStep.Commit commit, EvaluationContext context) {
-        long nowMs = context.nowMs();
-        TransactionId id = commit.transaction();
-        StepEvaluation found =
-                commit.begin().isPresent()
-                        ? RecordEvaluator.begin(commit.begin().get(), nowMs, context.view())
-                        : RecordEvaluator.inspect(id, nowMs, context.view());
-        if (!(found.result() instanceof TransactionResult.Recorded(var pending, _))
-                || !pending.isOf(id)
-                || pending.state() != TransactionRecord.State.PENDING) {
-            return commit.begin().isPresent() ? found : decide(commit.decision(false), context);
+        if (!RecordEvaluator.isPending(commit.transaction(), context.view())) {
+            return decide(commit.decision(false), context);
         }
         StepEvaluation actions = allOrNone(commit.actions(), context);
-        boolean accepted = actions.result() instanceof TransactionResult.Accepted;
-        // The decision replaces the pending record, so that of a begin step is never stored.
-        StepEvaluation decided =
-                RecordEvaluator.decidePending(
-                        commit.decision(accepted), pending, context.version(), nowMs);
         if (!(actions.result() instanceof TransactionResult.Accepted(List<ActionResult> results))) {
-            return actions.and(decided.mutations());
+            return actions.and(decide(commit.decision(false), context).mutations());
         }
+        StepEvaluation decided = decide(commit.decision(true), context);
         var record = ((TransactionResult.Recorded) decided.result()).record();
         return new StepEvaluation(
                         new TransactionResult.Committed(results, record), actions.mutations())

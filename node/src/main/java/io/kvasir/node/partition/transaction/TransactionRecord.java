@@ -98,11 +98,8 @@ public record TransactionRecord(
         return withState(decision).withChangedAtMs(nowMs).withFinished(false);
     }
 
-    /// An aborted record keeps its time, which shows a call whether the abort preceded it.
     public TransactionRecord finishedAt(long nowMs) {
-        return withFinished(true)
-                .withLocks(List.of())
-                .withChangedAtMs(state == State.ABORTED ? changedAtMs : nowMs);
+        return withFinished(true).withLocks(List.of()).withChangedAtMs(nowMs);
     }
 
     public TransactionRecord rejecting(long number) {

@@ -38,8 +38,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of transaction steps that arrive late, twice, or after another party has acted.
 class TransactionStepsTest {
@@ -63,8 +61,7 @@ class TransactionStepsTest {
     void commitExecutesItsActionsOnceWithTheRecordsVersion() {
         TransactionId id = id(1, "first");
         var commit =
-                new TransactionStep.Commit(
-                        id, List.of(put("new", Optional.empty())), List.of(), Optional.empty());
+                new TransactionStep.Commit(id, List.of(put("new", Optional.empty())), List.of());
         begin(id);
         var committed =
                 assertInstanceOf(TransactionResult.Committed.class, evaluate(commit).result());
@@ -77,64 +74,13 @@ class TransactionStepsTest {
         TransactionId id = id(1, "first");
         TransactionId holder = id(1, "holder");
         var commit =
-                new TransactionStep.Commit(
-                        id, List.of(put("new", Optional.empty())), List.of(), Optional.empty());
+                new TransactionStep.Commit(id, List.of(put("new", Optional.empty())), List.of());
         begin(id);
         LockedKey lock = prepare(holder, "held");
         assertInstanceOf(TransactionResult.Rejected.class, evaluate(commit).result());
         resolve(holder, lock);
         assertEquals(State.ABORTED, recorded(evaluate(commit).result()).state());
         assertEquals("held", value());
-    }
-
-    @Test
-    void commitWithBeginWritesItsRecordOnce() {
-        assertEquals(3, beginAndCommit(id(1, "a")).mutations().size(), "item, record and token");
-        assertEquals(List.of(), beginAndCommit(id(1, "a")).mutations());
-        long written = stored().version();
-        assertEquals(id(1, "a"), recorded(beginAndCommit(id(1, "retry")).result()).transaction());
-        assertEquals(written, stored().version());
-    }
-
-    @Test
-    void commitWithBeginIsRejectedAfterRecovery() {
-        decide(id(1, "a"), false);
-        assertEquals(State.ABORTED, recorded(beginAndCommit(id(1, "a")).result()).state());
-        assertNull(store.get(Space.ITEM.key(KEY)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"retry", "recovery", "mismatch"})
-    void rejectedAttemptCannotCommitOnceTheEarlierUseOfItsTokenExpires(String cause) {
-        Bytes home = cause.equals("mismatch") ? KEY.successor() : KEY;
-        var earlier = new TransactionId(home, Bytes.utf8("token"), 1, Bytes.utf8("earlier"));
-        evaluate(
-                new TransactionStep.Execute(
-                        earlier, 99, true, List.of(put("old", Optional.empty()))));
-        nowMs += TransactionRecord.VALID_MS - 1;
-        if (cause.equals("recovery")) {
-            decide(id(1, "a"), false);
-        } else {
-            beginAndCommit(id(1, "a"));
-        }
-        nowMs += 2;
-        store.entrySet()
-                .removeIf(each ->
-                        Space.TOKEN.holds(each.getKey())
-                                && Maintenance.expiresAtMs(each.getKey(), each.getValue())
-                                        <= nowMs);
-
-        assertEquals(State.ABORTED, recorded(beginAndCommit(id(1, "a")).result()).state());
-        assertEquals("old", value());
-    }
-
-    @Test
-    void finishKeepsTheTimeOfAnAbort() {
-        begin(id(1, "a"));
-        decide(id(1, "a"), false);
-        nowMs += 250;
-        evaluate(new TransactionStep.Finish(List.of(id(1, "a"))));
-        assertEquals(250, recorded(begin(id(1, "b"))).ageMs(nowMs));
     }
 
     @Test
@@ -350,13 +296,6 @@ class TransactionStepsTest {
 
     private TransactionResult begin(TransactionId id) {
         return evaluate(new TransactionStep.Begin(id, 1, true, List.of(KEY))).result();
-    }
-
-    private StepEvaluation beginAndCommit(TransactionId id) {
-        var begin = new TransactionStep.Begin(id, 1, true, List.of());
-        return evaluate(
-                new TransactionStep.Commit(
-                        id, List.of(put("new", Optional.empty())), List.of(), Optional.of(begin)));
     }
 
     private TransactionResult decide(TransactionId id, boolean commit, LockedKey... locks) {

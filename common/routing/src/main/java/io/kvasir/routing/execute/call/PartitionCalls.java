@@ -118,11 +118,6 @@ public final class PartitionCalls {
                 .build();
     }
 
-    /// Whether the partition has responded to a write or step in this time, of at most 2 seconds.
-    public boolean wroteWithin(Partition partition, Duration time) {
-        return recentWrites.isWithin(partition.id(), time.toNanos());
-    }
-
     /// The deadline of an attempt that only the partition's leader can serve.
     public Deadline atLeader(Partition partition, Duration timeout, int failures, Deadline end) {
         var latency = replicas.leader(partition, failures).map(NodeConnection::latencyNanos);

@@ -27,12 +27,6 @@ public final class RecentWrites {
         until.put(partition, nanoTime.getAsLong() + RECENT_NANOS);
     }
 
-    /// @param nanos at most `RECENT_NANOS`
-    boolean isWithin(PartitionId partition, long nanos) {
-        @Nullable Long end = until.get(partition);
-        return end != null && nanoTime.getAsLong() - (end - RECENT_NANOS) < nanos;
-    }
-
     boolean contains(PartitionId partition) {
         @Nullable Long end = until.get(partition);
         if (end != null && end - nanoTime.getAsLong() <= 0) {

@@ -38,7 +38,7 @@ public final class FinishBatcher {
     public void add(TransactionId id) {
         Optional<Partition> home = execution.cache().map().at(ItemCodec.fromWire(id.getHome()));
         send(
-                home.isPresent() && steps.level().has(Level.COMBINED_STEPS)
+                home.isPresent() && steps.level().has(Level.BATCHED_FINISH)
                         ? collect(home.get().id(), id)
                         : List.of(id));
     }

@@ -62,15 +62,12 @@ public sealed interface Step {
             implements Step {
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
-            TransactBegin.Builder step = withoutKeys();
+            TransactBegin.Builder step =
+                    TransactBegin.newBuilder()
+                            .setFingerprint(fingerprint)
+                            .setClientToken(clientToken);
             keys.forEach(key -> step.addKeys(ItemCodec.toWire(key)));
             return of(transaction).setBegin(step);
-        }
-
-        private TransactBegin.Builder withoutKeys() {
-            return TransactBegin.newBuilder()
-                    .setFingerprint(fingerprint)
-                    .setClientToken(clientToken);
         }
     }
 
@@ -92,19 +89,13 @@ public sealed interface Step {
     /// The decision to commit, with the actions in the record's partition. Fails like `Execute`.
     ///
     /// @param locks the locks of all other items
-    /// @param begin evaluated first; only from `Level.COMBINED_STEPS` on
-    record Commit(
-            TransactionId transaction,
-            List<StepPart> parts,
-            List<PreparedKey> locks,
-            Optional<Begin> begin)
+    record Commit(TransactionId transaction, List<StepPart> parts, List<PreparedKey> locks)
             implements Step {
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
             TransactCommit.Builder step = TransactCommit.newBuilder();
             group.forEach(part -> part.action().ifPresent(step::addActions));
             locks.forEach(lock -> step.addLocks(wire(lock)));
-            begin.ifPresent(first -> step.setBegin(first.withoutKeys()));
             return of(transaction).setCommit(step).setWaits(true);
         }
 
@@ -154,7 +145,7 @@ public sealed interface Step {
         }
     }
 
-    /// @param transactions several only from `Level.COMBINED_STEPS` on
+    /// @param transactions several only from `Level.BATCHED_FINISH` on
     record Finish(List<TransactionId> transactions) implements Step {
         @Override
         public TransactionId transaction() {

@@ -4,14 +4,11 @@ import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.execute.Execution;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A client that sends transaction steps to their partitions, with retries.
 public final class TransactionSteps {
-    private static final Duration RESPONSIVE = Duration.ofMillis(100);
-
     private final Execution execution;
     private volatile Level level = Level.FIRST;
 
@@ -34,18 +31,6 @@ public final class TransactionSteps {
     /// The cluster level according to the latest response.
     public Level level() {
         return level;
-    }
-
-    /// Whether a commit step may be the first step to reach this key's partition. That must have
-    /// just responded, because a commit without a response keeps other partitions' items locked.
-    public boolean mayBeginLate(Bytes home) {
-        return level.has(Level.COMBINED_STEPS)
-                && execution
-                        .cache()
-                        .map()
-                        .at(home)
-                        .filter(partition -> execution.calls().wroteWithin(partition, RESPONSIVE))
-                        .isPresent();
     }
 
     /// Whether one partition holds all keys, according to the cached map.

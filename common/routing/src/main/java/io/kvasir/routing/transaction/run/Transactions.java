@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
@@ -55,8 +56,7 @@ public final class Transactions implements LockSettler {
     public Transactions(Execution execution, Backoff backoff, RandomGenerator random) {
         this.execution = execution;
         this.steps = new TransactionSteps(execution);
-        this.coordinator =
-                new TransactionCoordinator(steps::areTogether, steps::mayBeginLate, random);
+        this.coordinator = new TransactionCoordinator(steps::areTogether, random);
         this.finishes = new FinishBatcher(execution, steps);
         this.runner = new ProtocolRunner(execution, steps, finishes, backoff, random);
     }
@@ -125,28 +125,40 @@ public final class Transactions implements LockSettler {
     /// Recovers one transaction after another, each with its own short timeout, so that an
     /// unreachable record does not delay the others. Locks come first, because they block clients.
     private CompletableFuture<Void> end(List<ListLocksResponse> left, Deadline deadline) {
-        Map<TransactionId, List<Bytes>> locked = new LinkedHashMap<>();
+        Map<TransactionId, Optional<Bytes>> locked = new LinkedHashMap<>();
         left.stream()
                 .flatMap(of -> of.getLocksList().stream())
-                .forEach(lock ->
-                        locked.computeIfAbsent(lock.getTransaction(), id -> new ArrayList<>())
-                                .add(key(lock)));
+                .forEach(lock -> locked.putIfAbsent(lock.getTransaction(), Optional.of(key(lock))));
+        Map<TransactionId, Optional<Bytes>> unfinished = new LinkedHashMap<>();
         left.stream()
                 .flatMap(of -> of.getUnfinishedList().stream())
-                .forEach(id -> locked.putIfAbsent(id, List.of()));
-        Deadline soon = execution.network().deadline(UNFINISHED_DEADLINE);
+                .filter(id -> !locked.containsKey(id))
+                .forEach(id -> unfinished.put(id, Optional.empty()));
         List<Bytes> silent = new ArrayList<>();
+        return recoverAll(locked, silent, deadline)
+                .thenCompose(done ->
+                        recoverAll(
+                                unfinished,
+                                silent,
+                                execution.network().deadline(UNFINISHED_DEADLINE)));
+    }
+
+    private CompletableFuture<Void> recoverAll(
+            Map<TransactionId, Optional<Bytes>> transactions,
+            List<Bytes> silent,
+            Deadline deadline) {
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        for (var each : locked.entrySet()) {
-            Deadline until = each.getValue().isEmpty() ? soon : deadline;
-            all = all.thenCompose(before -> recover(each.getKey(), each.getValue(), silent, until));
+        for (var each : transactions.entrySet()) {
+            all =
+                    all.thenCompose(
+                            before -> recover(each.getKey(), each.getValue(), silent, deadline));
         }
         return all;
     }
 
     /// @param silent home keys whose partitions are skipped for the rest of this sweep
     private CompletableFuture<Void> recover(
-            TransactionId id, List<Bytes> locked, List<Bytes> silent, Deadline deadline) {
+            TransactionId id, Optional<Bytes> locked, List<Bytes> silent, Deadline deadline) {
         if (deadline.isExpired()
                 || silent.stream().anyMatch(other -> steps.areTogether(List.of(other, home(id))))) {
             return CompletableFuture.completedFuture(null);
@@ -154,7 +166,7 @@ public final class Transactions implements LockSettler {
         Deadline own = deadline.minimum(execution.network().deadline(RECOVERY_DEADLINE));
         return runner.run(TransactionRecovery.recover(id, locked), own)
                 .thenAccept(recovery -> {
-                    if (!locked.isEmpty()
+                    if (locked.isPresent()
                             ? recovery == Recovery.RECORD_SILENT
                             : recovery != Recovery.ENDED) {
                         silent.add(home(id));
