@@ -230,7 +230,6 @@ public final class RoutingCore implements AutoCloseable {
         if (mapFileWriter != null) {
             mapFileWriter.close();
         }
-        transactions.flush();
         // Scheduled retries still run, so that their requests complete.
         timer.shutdown();
         nodes.close();

@@ -1,7 +1,6 @@
 package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.proposer.Submission.Operation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,14 +37,7 @@ final class PrefetchQueue {
 
     /// Whether an earlier operation on one of its items must be evaluated first.
     boolean isBehindAnother(Operation operation) {
-        return !items.isEmpty() && itemsOf(operation).stream().anyMatch(items::containsKey);
-    }
-
-    /// A finish step has the keys of many items, but touches none.
-    private static List<Bytes> itemsOf(Operation operation) {
-        return operation.command instanceof TransactionStep.Finish
-                ? List.of()
-                : operation.command.keys();
+        return !items.isEmpty() && operation.command.keys().stream().anyMatch(items::containsKey);
     }
 
     int size() {
@@ -55,7 +47,7 @@ final class PrefetchQueue {
     /// @param storeKeys the records to load, in parallel
     void add(Operation operation, Collection<Bytes> storeKeys) {
         operation.isPrefetching = true;
-        itemsOf(operation).forEach(key -> items.merge(key, 1, Integer::sum));
+        operation.command.keys().forEach(key -> items.merge(key, 1, Integer::sum));
         AtomicInteger missing = new AtomicInteger(storeKeys.size() + 1);
         waiting.add(new Waiting(operation, missing));
         for (Bytes key : storeKeys) {
@@ -97,7 +89,7 @@ final class PrefetchQueue {
     void release(Operation operation) {
         if (operation.isPrefetching) {
             operation.isPrefetching = false;
-            for (Bytes key : itemsOf(operation)) {
+            for (Bytes key : operation.command.keys()) {
                 items.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
             }
         }

@@ -23,12 +23,10 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.TransactAction;
 import io.kvasir.proto.internal.v1.TransactActionResult;
-import io.kvasir.proto.internal.v1.TransactFinish;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// A codec between wire transaction steps and the steps that the leader evaluates.
 public final class Steps {
@@ -72,19 +70,12 @@ public final class Steps {
                             wire.getResolve().getCommit(),
                             locks(wire.getResolve().getLocksList()),
                             wire.getResolve().getVersion());
-            case FINISH -> finish(id, wire.getFinish());
+            case FINISH -> new TransactionStep.Finish(id);
             case INSPECT -> new TransactionStep.Inspect(id);
             case STEP_NOT_SET ->
                     throw new InvalidArgumentException(
                             "the request must specify a transaction step");
         };
-    }
-
-    private static TransactionStep finish(TransactionId first, TransactFinish wire) {
-        rejectTooMany(wire.getOthersCount());
-        return new TransactionStep.Finish(
-                Stream.concat(Stream.of(first), wire.getOthersList().stream().map(Steps::id))
-                        .toList());
     }
 
     public static List<TransactAction> actionsOf(TransactRequest request) {

@@ -258,7 +258,7 @@ abstract class TransactionScenario extends ClusterScenario {
         return random;
     }
 
-    boolean chance(double probability) {
+    final boolean chance(double probability) {
         return random.nextDouble() < probability;
     }
 

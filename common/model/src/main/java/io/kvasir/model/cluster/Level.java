@@ -88,9 +88,6 @@ public record Level(int value) implements Comparable<Level> {
     /// Partitions delete the rules and drop markers of tables outside their range.
     public static final Level PRUNED_TABLES = BULK_JOBS;
 
-    /// A finish step can cover many transactions.
-    public static final Level BATCHED_FINISH = BULK_JOBS;
-
     /// The level that this build supports.
     public static final Level OF_BUILD = BULK_JOBS;
 

@@ -4,18 +4,21 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.routing.execute.call.RecentWrites;
 import io.kvasir.routing.rpc.TimeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A registry of items that committed transactions have changed, but whose locks may not be
 /// resolved yet. A multi-partition transaction is acknowledged before its partitions apply it.
@@ -39,66 +42,41 @@ public final class CommittedItems {
         }
     }
 
-    private record Wait(CompletableFuture<Void> over, long untilNanos) {}
-
-    private static final long EXPIRY_PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
-    private final ConcurrentNavigableMap<Change, Wait> unresolved = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<Change, CompletableFuture<Void>> unresolved =
+            new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService timer;
     private final TimeSource time;
-    private final AtomicBoolean timerRuns = new AtomicBoolean();
 
     CommittedItems(ScheduledExecutorService timer, TimeSource time) {
         this.time = time;
         this.timer = timer;
     }
 
-    /// Registers an item that the caller is about to resolve. If its partition does not respond,
-    /// the entry expires after `RecentWrites.RECENT_NANOS`.
-    public void resolving(Bytes key, ByteString attempt) {
-        unresolved.putIfAbsent(
-                new Change(key, attempt),
-                new Wait(new CompletableFuture<>(), time.nanoTime() + RecentWrites.RECENT_NANOS));
-        expireAfter(RecentWrites.RECENT_NANOS);
-    }
-
-    /// One timer serves all entries, because nearly all are resolved long before they expire.
-    private void expireAfter(long nanos) {
-        if (timerRuns.compareAndSet(false, true)) {
-            schedule(nanos);
-        }
-    }
-
-    private void schedule(long nanos) {
-        try {
-            var unused = timer.schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException closing) {
-            timerRuns.set(false);
-            unresolved.keySet().forEach(this::end);
-        }
-    }
-
-    private void expire() {
-        long now = time.nanoTime();
-        long nextNanos = Long.MAX_VALUE;
-        for (var each : unresolved.entrySet()) {
-            long leftNanos = each.getValue().untilNanos() - now;
-            if (leftNanos <= 0) {
-                end(each.getKey());
-            } else {
-                nextNanos = Math.min(nextNanos, leftNanos);
-            }
-        }
-        if (nextNanos != Long.MAX_VALUE) {
-            schedule(Math.max(nextNanos, EXPIRY_PAUSE_NANOS_MIN));
+    /// Registers the items of a committed, unfinished record. The caller that fetched the record
+    /// resolves them. If a partition does not respond, its entries expire after
+    /// `RecentWrites.RECENT_NANOS`.
+    public void learn(TransactRecord record) {
+        if (record.getState() != TransactRecord.State.COMMITTED || record.getFinished()) {
             return;
         }
-        timerRuns.set(false);
-        // An entry that the loop missed has found the timer running.
-        if (!unresolved.isEmpty()) {
-            expireAfter(EXPIRY_PAUSE_NANOS_MIN);
+        Map<Change, CompletableFuture<Void>> learned = new HashMap<>();
+        record.getLocksList()
+                .forEach(lock ->
+                        learned.put(
+                                new Change(ItemCodec.fromWire(lock.getKey()), record.getAttempt()),
+                                new CompletableFuture<>()));
+        try {
+            var unused =
+                    timer.schedule(
+                            () -> learned.keySet().forEach(this::end),
+                            RecentWrites.RECENT_NANOS,
+                            TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closing) {
+            return;
         }
+        learned.forEach(unresolved::putIfAbsent);
     }
 
     /// Records that the partition has applied the item's new value.
@@ -107,16 +85,16 @@ public final class CommittedItems {
     }
 
     private void end(Change change) {
-        Wait waiting = unresolved.remove(change);
+        CompletableFuture<Void> waiting = unresolved.remove(change);
         if (waiting != null) {
-            waiting.over().complete(null);
+            waiting.complete(null);
         }
     }
 
     /// Completes when all changes committed so far in these ranges are applied. Waits for at most
     /// half of the remaining time, which leaves the rest for the read.
     public CompletableFuture<Void> inPlace(List<KeyRange> ranges, Deadline deadline) {
-        List<Wait> waiting = new ArrayList<>(0);
+        List<CompletableFuture<Void>> waiting = new ArrayList<>(0);
         for (KeyRange range : ranges) {
             Change first = Change.first(range.start());
             waiting.addAll(
@@ -129,9 +107,7 @@ public final class CommittedItems {
             return NOTHING;
         }
         long most = Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2);
-        var all =
-                CompletableFuture.allOf(
-                        waiting.stream().map(Wait::over).toArray(CompletableFuture[]::new));
+        var all = CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new));
         return time.completeOnTimeout(all.thenApply(applied -> true), false, most)
                 .thenRun(() -> {});
     }

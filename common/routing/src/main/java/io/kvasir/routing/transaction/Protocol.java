@@ -1,6 +1,5 @@
 package io.kvasir.routing.transaction;
 
-import io.kvasir.proto.internal.v1.TransactionId;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.step.Step;
@@ -57,9 +56,6 @@ public sealed interface Protocol<T> {
     /// finishes in the background.
     record First<T>(Protocol<Boolean> first, Protocol<T> following) implements Protocol<T> {}
 
-    /// Lets a resolved transaction's record expire, at some later time.
-    record Finish<T>(TransactionId transaction, Protocol<T> following) implements Protocol<T> {}
-
     /// Chains `next` after this protocol.
     default <R> Protocol<R> then(Function<T, Protocol<R>> next) {
         return switch (this) {
@@ -77,8 +73,6 @@ public sealed interface Protocol<T> {
             case Now<T> now -> new Now<>(nanos -> now.following().apply(nanos).then(next));
             case Background<T> background ->
                     new Background<>(background.background(), background.following().then(next));
-            case Finish<T> finish ->
-                    new Finish<>(finish.transaction(), finish.following().then(next));
             case First<T> first -> new First<>(first.first(), first.following().then(next));
         };
     }

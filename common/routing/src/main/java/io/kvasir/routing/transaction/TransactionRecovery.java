@@ -29,7 +29,7 @@ public final class TransactionRecovery {
 
     /// The result of recovering an attempt.
     public enum Recovery {
-        /// No known lock of the attempt is left.
+        /// Nothing of the attempt is left.
         ENDED,
         /// A partition other than the record's did not respond.
         PARTLY,
@@ -108,7 +108,7 @@ public final class TransactionRecovery {
                 .then(resolved ->
                         !resolved || !ours || record.getFinished()
                                 ? new Done<>(resolved)
-                                : finish(id));
+                                : finish(id, within));
     }
 
     /// Aborts an attempt that its coordinator knows can never commit, so the locks need not wait
@@ -124,7 +124,8 @@ public final class TransactionRecovery {
                         outcomes.stream()
                                         .flatMap(List::stream)
                                         .allMatch(StepOutcome.Responded.class::isInstance)
-                                ? finish(id)
+                                ? new Protocol.Background<>(
+                                        finish(id, Within.CLEAN_UP), new Done<>(true))
                                 : new Done<>(false));
     }
 
@@ -145,8 +146,9 @@ public final class TransactionRecovery {
                                         .allMatch(StepOutcome.Responded.class::isInstance)));
     }
 
-    private static Protocol<Boolean> finish(TransactionId id) {
-        return new Protocol.Finish<>(id, new Done<>(true));
+    static Protocol<Boolean> finish(TransactionId id, Within within) {
+        return Protocol.send(new Step.Finish(id), within)
+                .then(outcomes -> new Done<>(outcomes.getFirst() instanceof StepOutcome.Responded));
     }
 
     static List<PreparedKey> locks(TransactRecord record) {

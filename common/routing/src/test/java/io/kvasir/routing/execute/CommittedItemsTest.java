@@ -6,10 +6,14 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.LockedKey;
+import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.routing.rpc.TimeSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +24,7 @@ class CommittedItemsTest {
     private static final ByteString FIRST = ByteString.copyFromUtf8("1");
     private static final ByteString SECOND = ByteString.copyFromUtf8("2");
 
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final CommittedItems committed = new CommittedItems(timer, TimeSource.SYSTEM);
 
     @AfterEach
@@ -30,8 +34,7 @@ class CommittedItemsTest {
 
     @Test
     void readsWaitOnlyForTheirOwnKeys() {
-        committed.resolving(A, FIRST);
-        committed.resolving(B, FIRST);
+        committed.learn(record(TransactRecord.State.COMMITTED, FIRST, A, B));
         CompletableFuture<Void> a = inPlace(new KeyRange(A, A.successor()));
         CompletableFuture<Void> all = inPlace(KeyRange.ALL);
         assertThat(inPlace(new KeyRange(Bytes.utf8("c"), null))).isCompleted();
@@ -46,31 +49,44 @@ class CommittedItemsTest {
 
     @Test
     void anEarlierTransactionsEndDoesNotHideALaterOne() {
-        committed.resolving(A, FIRST);
-        committed.resolving(A, SECOND);
+        committed.learn(record(TransactRecord.State.COMMITTED, FIRST, A));
+        committed.learn(record(TransactRecord.State.COMMITTED, SECOND, A));
         committed.resolved(A, FIRST);
         assertThat(inPlace(KeyRange.ALL)).isNotCompleted();
     }
 
     @Test
-    void transactionsShareOneTimer() {
-        committed.resolving(A, FIRST);
-        committed.resolving(B, SECOND);
-        assertThat(timer.getQueue()).hasSizeLessThan(2);
+    void undecidedAndFinishedTransactionsBlockNoRead() {
+        committed.learn(record(TransactRecord.State.PENDING, FIRST, A));
+        committed.learn(record(TransactRecord.State.ABORTED, FIRST, A));
+        committed.learn(
+                record(TransactRecord.State.COMMITTED, FIRST, A).toBuilder()
+                        .setFinished(true)
+                        .build());
+        assertThat(committed.isEmpty()).isTrue();
     }
 
     @Test
     void silentPartitionDelaysReadsByAtMostHalfTheirTime() throws Exception {
-        committed.resolving(A, FIRST);
+        committed.learn(record(TransactRecord.State.COMMITTED, FIRST, A));
         Deadline deadline = Deadline.after(400, TimeUnit.MILLISECONDS);
         committed.inPlace(List.of(KeyRange.ALL), deadline).get(60, TimeUnit.SECONDS);
         assertThat(committed.isEmpty()).as("given up for this read alone").isFalse();
-        committed.resolving(B, SECOND);
         inPlace(KeyRange.ALL).get(60, TimeUnit.SECONDS);
         assertThat(committed.isEmpty()).as("given up for all").isTrue();
     }
 
     private CompletableFuture<Void> inPlace(KeyRange range) {
         return committed.inPlace(List.of(range), Deadline.after(10, TimeUnit.MINUTES));
+    }
+
+    private static TransactRecord record(
+            TransactRecord.State state, ByteString attempt, Bytes... keys) {
+        TransactRecord.Builder record =
+                TransactRecord.newBuilder().setState(state).setAttempt(attempt);
+        for (Bytes key : keys) {
+            record.addLocks(LockedKey.newBuilder().setKey(ItemCodec.toWire(key)));
+        }
+        return record.build();
     }
 }

@@ -296,7 +296,7 @@ class RetryLoopTest {
 
     private StepOutcome.Failed step() {
         Step step =
-                new Step.Inspect(TransactionId.newBuilder().setHome(ItemCodec.toWire(KEY)).build());
+                new Step.Finish(TransactionId.newBuilder().setHome(ItemCodec.toWire(KEY)).build());
         return (StepOutcome.Failed)
                 new TransactionSteps(execution).send(step, deadline).join().getFirst();
     }

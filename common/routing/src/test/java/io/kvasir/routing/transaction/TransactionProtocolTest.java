@@ -428,7 +428,6 @@ class TransactionProtocolTest {
                     var _ = run(background.background(), responses);
                     at = background.following();
                 }
-                case Protocol.Finish<T> finish -> at = finish.following();
                 case Protocol.First<T> first -> {
                     var _ = run(first.first(), responses);
                     at = first.following();

@@ -173,20 +173,11 @@ public sealed interface TransactionStep extends LeaderCommand {
         }
     }
 
-    /// A step that lets records expire, once all their participants have resolved.
-    record Finish(List<TransactionId> transactions) implements TransactionStep {
-        public Finish {
-            transactions = List.copyOf(transactions);
-        }
-
-        @Override
-        public TransactionId transaction() {
-            return transactions.getFirst();
-        }
-
+    /// A step that lets the record expire, once all participants have resolved.
+    record Finish(TransactionId transaction) implements TransactionStep {
         @Override
         public List<Bytes> keys() {
-            return transactions.stream().map(TransactionId::home).toList();
+            return List.of(transaction.home());
         }
     }
 

@@ -194,17 +194,15 @@ final class RecordEvaluator {
 
     static StepEvaluation finish(
             TransactionStep.Finish finish, long nowMs, Function<Bytes, @Nullable Bytes> view) {
-        List<Mutation> mutations = new ArrayList<>();
-        for (TransactionId id : finish.transactions()) {
-            TransactionRecord known = record(id, view);
-            if (known != null
-                    && known.isOf(id)
-                    && known.state() != State.PENDING
-                    && !known.finished()) {
-                mutations.add(mutation(known.finishedAt(nowMs)));
-            }
+        TransactionRecord known = record(finish.transaction(), view);
+        if (known == null
+                || !known.isOf(finish.transaction())
+                || known.state() == State.PENDING
+                || known.finished()) {
+            return StepEvaluation.unchanged(new TransactionResult.Done());
         }
-        return new StepEvaluation(new TransactionResult.Done(), mutations);
+        return new StepEvaluation(
+                new TransactionResult.Done(), List.of(mutation(known.finishedAt(nowMs))));
     }
 
     static StepEvaluation inspect(

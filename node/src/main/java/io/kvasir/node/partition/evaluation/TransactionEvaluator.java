@@ -68,10 +68,6 @@ public final class TransactionEvaluator {
         return stored == null ? null : LockRecord.decode(key, stored);
     }
 
-    private static @Nullable LockRecord lock(Action action, EvaluationContext context) {
-        return context.locks() ? lock(action.command().key(), context.view()) : null;
-    }
-
     private static StepEvaluation execute(
             TransactionStep.Execute execute, EvaluationContext context) {
         long nowMs = context.nowMs();
@@ -111,7 +107,8 @@ public final class TransactionEvaluator {
         List<Mutation> mutations = new ArrayList<>();
         boolean accepted = true;
         for (Action action : actions) {
-            ActionEvaluation each = evaluate(action, lock(action, context), context);
+            ActionEvaluation each =
+                    evaluate(action, lock(action.command().key(), context.view()), context);
             accepted &= each.result() instanceof ActionResult.Succeeded;
             results.add(each.result());
             mutations.addAll(each.mutations());
@@ -128,7 +125,7 @@ public final class TransactionEvaluator {
         List<Mutation> locks = new ArrayList<>();
         boolean accepted = true;
         for (Action action : prepare.actions()) {
-            LockRecord existing = lock(action, context);
+            LockRecord existing = lock(action.command().key(), context.view());
             if (existing != null && existing.transaction().equals(prepare.transaction())) {
                 results.add(
                         new ActionResult.Succeeded(

@@ -21,8 +21,7 @@ import java.util.List;
 /// @param changedAtMs the time of the last state change by the leader's clock, used only for
 ///   recovery and expiry
 /// @param finished whether every participant has applied the decision
-/// @param locks the participating items, with their lock versions once committed; none once
-///   finished
+/// @param locks the participating items, with their lock versions once committed
 /// @param version the version of all items if committed; 0 if each partition assigns its own
 @RecordBuilder
 public record TransactionRecord(
@@ -99,7 +98,7 @@ public record TransactionRecord(
     }
 
     public TransactionRecord finishedAt(long nowMs) {
-        return withFinished(true).withLocks(List.of()).withChangedAtMs(nowMs);
+        return withFinished(true).withChangedAtMs(nowMs);
     }
 
     public TransactionRecord rejecting(long number) {

@@ -130,25 +130,6 @@ class TransactionStepsTest {
     }
 
     @Test
-    void looksUpNoLockInAPartitionWithoutLocks() {
-        List<Bytes> read = new ArrayList<>();
-        var context =
-                new EvaluationContext(
-                        1,
-                        nowMs,
-                        key -> {
-                            read.add(key);
-                            return null;
-                        },
-                        false);
-        var actions = List.of(put("new", Optional.empty()));
-        TransactionEvaluator.evaluate(
-                new TransactionStep.Execute(id(1, "a"), 1, true, actions), context);
-        TransactionEvaluator.evaluate(new TransactionStep.Prepare(id(1, "b"), actions), context);
-        assertEquals(0, read.stream().filter(LockRecord::isLockKey).count());
-    }
-
-    @Test
     void appliesDuplicateExecuteOnce() {
         TransactionStep.Action put = put("new", Optional.empty());
         assertInstanceOf(Accepted.class, execute(id(1, "a"), put));
@@ -198,18 +179,6 @@ class TransactionStepsTest {
         assertEquals(
                 id(1, "pending"),
                 Maintenance.unfinished(left.getFirst(), store.get(left.getFirst())).transaction());
-    }
-
-    @Test
-    void finishShrinksOnlyTheRecordOfADecidedAttempt() {
-        TransactionId id = id(1, "a");
-        var finish = new TransactionStep.Finish(List.of(id(2, "b"), id));
-        begin(id);
-        assertEquals(List.of(), evaluate(finish).mutations());
-        decide(id, true, new LockedKey(KEY, 1));
-        assertEquals(1, evaluate(finish).mutations().size());
-        assertEquals(List.of(), recorded(begin(id)).locks());
-        assertEquals(List.of(), evaluate(finish).mutations());
     }
 
     @Test

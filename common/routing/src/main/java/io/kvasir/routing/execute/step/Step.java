@@ -13,11 +13,9 @@ import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResolve;
 import io.kvasir.proto.internal.v1.TransactionId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// One step of a transaction, sent to the partition of its record or to the partitions of its
 /// items. Any step may arrive twice or late.
@@ -26,7 +24,8 @@ public sealed interface Step {
 
     /// The parts to send, each to the partition that holds its key. Each gets an outcome.
     default List<StepPart> parts() {
-        return List.of(home(transaction()));
+        Bytes home = ItemCodec.fromWire(transaction().getHome());
+        return List.of(new StepPart(home, Optional.empty(), 0));
     }
 
     /// Builds the request to one partition for the parts that it holds.
@@ -145,26 +144,10 @@ public sealed interface Step {
         }
     }
 
-    /// @param transactions several only from `Level.BATCHED_FINISH` on
-    record Finish(List<TransactionId> transactions) implements Step {
-        @Override
-        public TransactionId transaction() {
-            return transactions.getFirst();
-        }
-
-        @Override
-        public List<StepPart> parts() {
-            return transactions.stream().map(Step::home).toList();
-        }
-
+    record Finish(TransactionId transaction) implements Step {
         @Override
         public TransactRequest.Builder request(List<StepPart> group) {
-            Set<StepPart> homes = new HashSet<>(group);
-            List<TransactionId> ids =
-                    transactions.stream().filter(id -> homes.contains(home(id))).toList();
-            return of(ids.getFirst())
-                    .setFinish(
-                            TransactFinish.newBuilder().addAllOthers(ids.subList(1, ids.size())));
+            return of(transaction).setFinish(TransactFinish.getDefaultInstance());
         }
     }
 
@@ -173,10 +156,6 @@ public sealed interface Step {
         public TransactRequest.Builder request(List<StepPart> group) {
             return of(transaction).setInspect(TransactInspect.getDefaultInstance());
         }
-    }
-
-    private static StepPart home(TransactionId id) {
-        return new StepPart(ItemCodec.fromWire(id.getHome()), Optional.empty(), 0);
     }
 
     private static TransactRequest.Builder of(TransactionId id) {

@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /// A run of one transaction step on all partitions that hold its parts.
 final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
@@ -70,8 +69,6 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
         for (int i = 0; i < parts.size(); i++) {
             pending.add(new Part(i, parts.get(i), step.whole()));
         }
-        // A coordinator starts this step before it acknowledges the commit.
-        ifCommitted(pending, execution.committed()::resolving);
         start(pending);
         return result;
     }
@@ -105,7 +102,7 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
     @Override
     protected Optional<Retry<Part>> settle(
             Partition partition, TransactResponse reply, List<Part> group) {
-        ifCommitted(group, execution.committed()::resolved);
+        note(reply, group);
         for (int i = 0; i < group.size(); i++) {
             end(
                     group.get(i),
@@ -118,9 +115,15 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
         return Optional.empty();
     }
 
-    private void ifCommitted(List<Part> group, BiConsumer<Bytes, ByteString> update) {
+    /// Updates `CommittedItems` before the outcome is reported, so that later reads cannot miss an
+    /// acknowledged transaction.
+    private void note(TransactResponse reply, List<Part> group) {
+        if (reply.hasRecord()) {
+            execution.committed().learn(reply.getRecord());
+        }
         if (step instanceof Step.Resolve resolve && resolve.commit()) {
-            group.forEach(part -> update.accept(part.key(), resolve.transaction().getAttempt()));
+            ByteString attempt = resolve.transaction().getAttempt();
+            group.forEach(part -> execution.committed().resolved(part.key(), attempt));
         }
     }
 

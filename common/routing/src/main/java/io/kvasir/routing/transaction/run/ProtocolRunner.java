@@ -4,7 +4,6 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.routing.execute.Execution;
-import io.kvasir.routing.execute.step.FinishBatcher;
 import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.TransactionSteps;
@@ -29,19 +28,13 @@ final class ProtocolRunner {
 
     private final Execution execution;
     private final TransactionSteps steps;
-    private final FinishBatcher finishes;
     private final Backoff backoff;
     private final RandomGenerator random;
 
     ProtocolRunner(
-            Execution execution,
-            TransactionSteps steps,
-            FinishBatcher finishes,
-            Backoff backoff,
-            RandomGenerator random) {
+            Execution execution, TransactionSteps steps, Backoff backoff, RandomGenerator random) {
         this.execution = execution;
         this.steps = steps;
-        this.finishes = finishes;
         this.backoff = backoff;
         this.random = random;
     }
@@ -68,10 +61,6 @@ final class ProtocolRunner {
                 case Protocol.Background<T> background -> {
                     var unused = inBackground(background.background());
                     yield run(background.following(), deadline);
-                }
-                case Protocol.Finish<T> finish -> {
-                    finishes.add(finish.transaction());
-                    yield run(finish.following(), deadline);
                 }
                 case Protocol.First<T> first ->
                         then(

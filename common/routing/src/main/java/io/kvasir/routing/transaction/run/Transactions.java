@@ -10,7 +10,6 @@ import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.call.LockSettler;
-import io.kvasir.routing.execute.step.FinishBatcher;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.retry.Backoff;
@@ -42,14 +41,9 @@ public final class Transactions implements LockSettler {
 
     private static final Duration RECOVERY_DEADLINE = Duration.ofSeconds(1);
 
-    /// A crash can leave thousands of unfinished records, which must not delay the next sweep's
-    /// locks.
-    private static final Duration UNFINISHED_DEADLINE = Duration.ofSeconds(2);
-
     private final Execution execution;
     private final TransactionSteps steps;
     private final TransactionCoordinator coordinator;
-    private final FinishBatcher finishes;
     private final ProtocolRunner runner;
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
@@ -57,8 +51,7 @@ public final class Transactions implements LockSettler {
         this.execution = execution;
         this.steps = new TransactionSteps(execution);
         this.coordinator = new TransactionCoordinator(steps::areTogether, random);
-        this.finishes = new FinishBatcher(execution, steps);
-        this.runner = new ProtocolRunner(execution, steps, finishes, backoff, random);
+        this.runner = new ProtocolRunner(execution, steps, backoff, random);
     }
 
     public CompletableFuture<TransactionOutcome> write(Transaction transaction, Deadline deadline) {
@@ -94,11 +87,6 @@ public final class Transactions implements LockSettler {
                         .thenApply(one -> one == Settlement.HIDE_NOTHING ? before : one);
     }
 
-    /// Sends the steps that wait for a batch, which recovery would otherwise have to repeat.
-    public void flush() {
-        finishes.flush();
-    }
-
     /// Recovers transactions whose coordinators left locks or records behind. Does constant work if
     /// there are none, and never blocks.
     public void sweep() {
@@ -129,26 +117,12 @@ public final class Transactions implements LockSettler {
         left.stream()
                 .flatMap(of -> of.getLocksList().stream())
                 .forEach(lock -> locked.putIfAbsent(lock.getTransaction(), Optional.of(key(lock))));
-        Map<TransactionId, Optional<Bytes>> unfinished = new LinkedHashMap<>();
         left.stream()
                 .flatMap(of -> of.getUnfinishedList().stream())
-                .filter(id -> !locked.containsKey(id))
-                .forEach(id -> unfinished.put(id, Optional.empty()));
+                .forEach(id -> locked.putIfAbsent(id, Optional.empty()));
         List<Bytes> silent = new ArrayList<>();
-        return recoverAll(locked, silent, deadline)
-                .thenCompose(done ->
-                        recoverAll(
-                                unfinished,
-                                silent,
-                                execution.network().deadline(UNFINISHED_DEADLINE)));
-    }
-
-    private CompletableFuture<Void> recoverAll(
-            Map<TransactionId, Optional<Bytes>> transactions,
-            List<Bytes> silent,
-            Deadline deadline) {
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        for (var each : transactions.entrySet()) {
+        for (var each : locked.entrySet()) {
             all =
                     all.thenCompose(
                             before -> recover(each.getKey(), each.getValue(), silent, deadline));

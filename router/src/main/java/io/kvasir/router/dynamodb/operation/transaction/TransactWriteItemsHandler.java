@@ -40,11 +40,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.concurrent.CompletableFuture;
 
 /// The handler of TransactWriteItems.
-record TransactWriteItemsHandler(Core core)
-        implements ApiOperation.Handler<CompletableFuture<byte[]>> {
+record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte[]> {
     private static final List<String> KINDS = List.of("ConditionCheck", "Put", "Delete", "Update");
     static final Shape.Structure INPUT =
             Shape.structure("TransactWriteItemsInput")
@@ -84,37 +82,15 @@ record TransactWriteItemsHandler(Core core)
     }
 
     @Override
-    public CompletableFuture<byte[]> handle(Structure request, Call call) {
+    public byte[] handle(Structure request, Call call) {
         List<Action> actions = new ArrayList<>();
         for (Structure item : request.structures("TransactItems")) {
             actions.add(action(item, CollectionMetrics.areWanted(request)));
         }
         requireSize(actions.stream().mapToLong(TransactWriteItemsHandler::bytes).sum());
-        return tables(call, actions)
-                .thenCompose(tables -> {
-                    checkKeys(tables, actions);
-                    var write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
-                    return core.callAsync(call, by -> core.items().transactWrite(write, by));
-                })
-                .thenApply(outcome -> response(request, actions, outcome));
-    }
-
-    /// Returns the table of each action, or the first one's failure.
-    private CompletableFuture<List<Table>> tables(Call call, List<Action> actions) {
-        List<Table> tables = new ArrayList<>();
-        CompletableFuture<?> found = CompletableFuture.completedFuture(tables);
-        for (Action action : actions) {
-            found =
-                    found.thenCompose(_ ->
-                                    core.callAsync(
-                                            call, by -> core.tables().serving(action.table(), by)))
-                            .thenAccept(tables::add);
-        }
-        return found.thenApply(_ -> tables);
-    }
-
-    private byte[] response(Structure request, List<Action> actions, TransactionOutcome outcome) {
-        return switch (outcome) {
+        checkKeys(call, actions);
+        TransactWrite write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
+        return switch (core.await(call, by -> core.items().transactWrite(write, by))) {
             case TransactionOutcome.Committed committed ->
                     reply(request, actions, committed.actions(), collections(actions, committed));
             case TransactionOutcome.Canceled canceled -> throw ErrorMapping.canceled(canceled);
@@ -171,7 +147,9 @@ record TransactWriteItemsHandler(Core core)
         };
     }
 
-    private void checkKeys(List<Table> tables, List<Action> actions) {
+    private void checkKeys(Call call, List<Action> actions) {
+        List<Table> tables =
+                actions.stream().map(action -> core.serving(call, action.table())).toList();
         KeyErrors faults = new KeyErrors();
         for (int i = 0; i < tables.size(); i++) {
             Table table = tables.get(i);
