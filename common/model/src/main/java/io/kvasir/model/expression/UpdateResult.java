@@ -13,7 +13,8 @@ public record UpdateResult(Item item, long itemBytes, List<Path> touched) {
         touched = List.copyOf(touched);
     }
 
-    /// Returns the new values at the touched paths, for UPDATED_NEW.
+    /// Returns the new values at the touched paths, for UPDATED_NEW. `item` must be the whole item,
+    /// because a removal shifts list elements that a partial one lacks.
     public Item updatedNew() {
         return Projection.of(touched).project(item);
     }

@@ -136,11 +136,13 @@ public final class DataReplies {
                         .setScannedCount(reply.scannedCount())
                         .setInfo(info(reply.info()));
         for (var match : reply.matches()) {
-            wire.addMatchesBuilder()
-                    .setItem(item(EncodedItem.of(StoredForm.plain(match.item().bytes()))))
-                    .setScore(match.score());
+            wire.addMatchesBuilder().setItem(plainItem(match.item())).setScore(match.score());
         }
         return wire.build();
+    }
+
+    static Item plainItem(EncodedItem item) {
+        return OpaqueItems.of(StoredForm.plain(item.bytes()));
     }
 
     static Item item(EncodedItem item) {

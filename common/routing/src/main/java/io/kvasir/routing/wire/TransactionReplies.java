@@ -5,6 +5,7 @@ import io.kvasir.model.capacity.ReadMode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.MessageLimits;
+import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.v1.FoundItem;
 import io.kvasir.proto.v1.ReplyInfo;
 import io.kvasir.proto.v1.TransactGetResponse;
@@ -57,7 +58,7 @@ public final class TransactionReplies {
             Optional<EncodedItem> values = committed.actions().get(i).returned();
             FoundItem.Builder item = FoundItem.newBuilder();
             values.filter(each -> !each.bytes().isEmpty())
-                    .ifPresent(each -> item.setItem(DataReplies.item(each)));
+                    .ifPresent(each -> item.setItem(DataReplies.plainItem(each)));
             items.add(item.build());
             bytes += items.getLast().getSerializedSize();
             if (bytes > MessageLimits.REPLY_BYTES_MAX
@@ -71,6 +72,13 @@ public final class TransactionReplies {
     /// @param get the request
     public static TransactGetResponse of(TransactGetReply found, TransactGet get) {
         TransactGetResponse.Builder reply = TransactGetResponse.newBuilder();
+        // Plain digits can be twenty times as long, and this response cannot be split.
+        boolean plain =
+                found.items().stream()
+                                .flatMap(each -> each.item().stream())
+                                .mapToLong(each -> StoredForm.plainBytes(each.bytes()))
+                                .sum()
+                        <= MessageLimits.REPLY_BYTES_MAX;
         for (int i = 0; i < found.items().size(); i++) {
             TransactGetReply.Found each = found.items().get(i);
             add(
@@ -78,7 +86,9 @@ public final class TransactionReplies {
                     get.items().get(i).table(),
                     CapacityUnits.ofRead(each.sizeBytes(), ReadMode.TRANSACTIONAL));
             FoundItem.Builder item = FoundItem.newBuilder();
-            each.item().ifPresent(value -> item.setItem(DataReplies.item(value)));
+            each.item()
+                    .map(plain ? DataReplies::plainItem : DataReplies::item)
+                    .ifPresent(item::setItem);
             reply.addItems(item);
         }
         return reply.build();

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.v1.FoundItem;
 import io.kvasir.proto.v1.ReturnValues;
+import io.kvasir.proto.v1.TransactGetRequest;
 import io.kvasir.proto.v1.TransactWriteRequest;
 import io.kvasir.routing.request.EncodedItem;
+import io.kvasir.routing.request.TransactGetReply;
 import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.request.TransactionOutcome.ActionResult;
 import java.util.Collections;
@@ -42,6 +45,47 @@ class TransactionRepliesTest {
     @Test
     void lostValueIsNotReportedAsAnAbsentItem() {
         assertThat(returned(List.of(LARGE, ActionResult.NONE)).size()).isZero();
+    }
+
+    @Test
+    void returnsPlainDigitsUnlessAClientCouldNotReceiveThem() throws Exception {
+        Item item =
+                Item.of("a", AttributeValue.of("x".repeat(400_000)))
+                        .with("n", AttributeValue.of(1000));
+        Optional<EncodedItem> stored = Optional.of(EncodedItem.of(StoredForm.of(item)));
+
+        assertThat(
+                        firstNumber(
+                                returned(
+                                        List.of(
+                                                new ActionResult(
+                                                        0,
+                                                        0,
+                                                        List.of(),
+                                                        OptionalLong.empty(),
+                                                        stored)))))
+                .isEqualTo("1000");
+        assertThat(firstNumber(read(stored, 10))).isEqualTo("1000");
+        assertThat(firstNumber(read(stored, 11))).isEqualTo("1E3");
+    }
+
+    private static List<FoundItem> read(Optional<EncodedItem> item, int count) {
+        var request = TransactGetRequest.newBuilder();
+        for (int i = 0; i < count; i++) {
+            request.addItemsBuilder().setTable("things");
+        }
+        return TransactionReplies.of(
+                        new TransactGetReply(
+                                Collections.nCopies(count, new TransactGetReply.Found(item, 1))),
+                        TransactionRequests.of(request.build()))
+                .getItemsList();
+    }
+
+    private static String firstNumber(List<FoundItem> items) throws Exception {
+        return FoundItem.parseFrom(items.getFirst().toByteString())
+                .getItem()
+                .getAttributesOrThrow("n")
+                .getN();
     }
 
     @Test
