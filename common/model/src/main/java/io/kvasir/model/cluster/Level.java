@@ -88,10 +88,6 @@ public record Level(int value) implements Comparable<Level> {
     /// Partitions delete the rules and drop markers of tables outside their range.
     public static final Level PRUNED_TABLES = BULK_JOBS;
 
-    /// A transaction's commit step can carry its begin step, and a finish step covers many
-    /// transactions.
-    public static final Level COMBINED_STEPS = BULK_JOBS;
-
     /// The control plane stores users and shared settings.
     public static final Level CLUSTER_CONFIG = BULK_JOBS;
 

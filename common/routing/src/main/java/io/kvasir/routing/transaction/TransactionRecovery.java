@@ -29,7 +29,7 @@ public final class TransactionRecovery {
 
     /// The result of recovering an attempt.
     public enum Recovery {
-        /// No known lock of the attempt is left.
+        /// Nothing of the attempt is left.
         ENDED,
         /// A partition other than the record's did not respond.
         PARTLY,
@@ -39,11 +39,10 @@ public final class TransactionRecovery {
 
     /// Completes an attempt if it is committed, otherwise aborts it, and releases its locks.
     ///
-    /// @param locked items that the attempt is known to have locked. It may have no record that
-    ///   lists them.
-    public static Protocol<Recovery> recover(TransactionId id, List<Bytes> locked) {
+    /// @param locked an item that the attempt is known to have locked, if any
+    public static Protocol<Recovery> recover(TransactionId id, Optional<Bytes> locked) {
         List<PreparedKey> seen =
-                locked.stream().distinct().map(key -> new PreparedKey(key, 0)).toList();
+                locked.map(key -> List.of(new PreparedKey(key, 0))).orElse(List.of());
         return Protocol.send(new Step.Decide(id, false, seen), Within.DEADLINE)
                 .then(outcomes ->
                         record(outcomes.getFirst())
@@ -109,7 +108,7 @@ public final class TransactionRecovery {
                 .then(resolved ->
                         !resolved || !ours || record.getFinished()
                                 ? new Done<>(resolved)
-                                : finish(id));
+                                : finish(id, within));
     }
 
     /// Aborts an attempt that its coordinator knows can never commit, so the locks need not wait
@@ -125,7 +124,8 @@ public final class TransactionRecovery {
                         outcomes.stream()
                                         .flatMap(List::stream)
                                         .allMatch(StepOutcome.Responded.class::isInstance)
-                                ? finish(id)
+                                ? new Protocol.Background<>(
+                                        finish(id, Within.CLEAN_UP), new Done<>(true))
                                 : new Done<>(false));
     }
 
@@ -146,8 +146,9 @@ public final class TransactionRecovery {
                                         .allMatch(StepOutcome.Responded.class::isInstance)));
     }
 
-    private static Protocol<Boolean> finish(TransactionId id) {
-        return new Protocol.Finish<>(id, new Done<>(true));
+    static Protocol<Boolean> finish(TransactionId id, Within within) {
+        return Protocol.send(new Step.Finish(id), within)
+                .then(outcomes -> new Done<>(outcomes.getFirst() instanceof StepOutcome.Responded));
     }
 
     static List<PreparedKey> locks(TransactRecord record) {

@@ -6,7 +6,6 @@ import io.kvasir.node.partition.transaction.LockedKey;
 import io.kvasir.node.partition.transaction.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// One step of a transaction on one partition. Each step is idempotent and commits in one log
 /// entry.
@@ -121,12 +120,7 @@ public sealed interface TransactionStep extends LeaderCommand {
     ///
     /// @param actions one of them is on the transaction's first item
     /// @param locks the locks of all other items
-    /// @param begin the attempt's begin step, if it is to be evaluated first
-    record Commit(
-            TransactionId transaction,
-            List<Action> actions,
-            List<LockedKey> locks,
-            Optional<Begin> begin)
+    record Commit(TransactionId transaction, List<Action> actions, List<LockedKey> locks)
             implements TransactionStep {
         public Commit {
             actions = List.copyOf(actions);
@@ -179,20 +173,11 @@ public sealed interface TransactionStep extends LeaderCommand {
         }
     }
 
-    /// A step that lets records expire, once all their participants have resolved.
-    record Finish(List<TransactionId> transactions) implements TransactionStep {
-        public Finish {
-            transactions = List.copyOf(transactions);
-        }
-
-        @Override
-        public TransactionId transaction() {
-            return transactions.getFirst();
-        }
-
+    /// A step that lets the record expire, once all participants have resolved.
+    record Finish(TransactionId transaction) implements TransactionStep {
         @Override
         public List<Bytes> keys() {
-            return transactions.stream().map(TransactionId::home).toList();
+            return List.of(transaction.home());
         }
     }
 

@@ -2,18 +2,13 @@ package io.kvasir.routing.execute.step;
 
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.execute.Execution;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A client that sends transaction steps to their partitions, with retries.
 public final class TransactionSteps {
-    private static final Duration RESPONSIVE = Duration.ofMillis(100);
-
     private final Execution execution;
-    private volatile Level level = Level.FIRST;
 
     public TransactionSteps(Execution execution) {
         this.execution = execution;
@@ -21,31 +16,7 @@ public final class TransactionSteps {
 
     /// One outcome for each part of the step, in order.
     public CompletableFuture<List<StepOutcome>> send(Step step, Deadline deadline) {
-        return new StepRun(execution, step, deadline).run().thenApply(this::noteLevel);
-    }
-
-    private List<StepOutcome> noteLevel(List<StepOutcome> outcomes) {
-        if (!outcomes.isEmpty() && outcomes.getFirst() instanceof StepOutcome.Responded responded) {
-            level = Level.ofWire(responded.reply().getLevel());
-        }
-        return outcomes;
-    }
-
-    /// The cluster level according to the latest response.
-    public Level level() {
-        return level;
-    }
-
-    /// Whether a commit step may be the first step to reach this key's partition. That must have
-    /// just responded, because a commit without a response keeps other partitions' items locked.
-    public boolean mayBeginLate(Bytes home) {
-        return level.has(Level.COMBINED_STEPS)
-                && execution
-                        .cache()
-                        .map()
-                        .at(home)
-                        .filter(partition -> execution.calls().wroteWithin(partition, RESPONSIVE))
-                        .isPresent();
+        return new StepRun(execution, step, deadline).run();
     }
 
     /// Whether one partition holds all keys, according to the cached map.

@@ -10,7 +10,6 @@ import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.call.LockSettler;
-import io.kvasir.routing.execute.step.FinishBatcher;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.request.TransactionOutcome;
 import io.kvasir.routing.retry.Backoff;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
@@ -41,24 +41,17 @@ public final class Transactions implements LockSettler {
 
     private static final Duration RECOVERY_DEADLINE = Duration.ofSeconds(1);
 
-    /// A crash can leave thousands of unfinished records, which must not delay the next sweep's
-    /// locks.
-    private static final Duration UNFINISHED_DEADLINE = Duration.ofSeconds(2);
-
     private final Execution execution;
     private final TransactionSteps steps;
     private final TransactionCoordinator coordinator;
-    private final FinishBatcher finishes;
     private final ProtocolRunner runner;
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
     public Transactions(Execution execution, Backoff backoff, RandomGenerator random) {
         this.execution = execution;
         this.steps = new TransactionSteps(execution);
-        this.coordinator =
-                new TransactionCoordinator(steps::areTogether, steps::mayBeginLate, random);
-        this.finishes = new FinishBatcher(execution, steps);
-        this.runner = new ProtocolRunner(execution, steps, finishes, backoff, random);
+        this.coordinator = new TransactionCoordinator(steps::areTogether, random);
+        this.runner = new ProtocolRunner(execution, steps, backoff, random);
     }
 
     public CompletableFuture<TransactionOutcome> write(Transaction transaction, Deadline deadline) {
@@ -94,11 +87,6 @@ public final class Transactions implements LockSettler {
                         .thenApply(one -> one == Settlement.HIDE_NOTHING ? before : one);
     }
 
-    /// Sends the steps that wait for a batch, which recovery would otherwise have to repeat.
-    public void flush() {
-        finishes.flush();
-    }
-
     /// Recovers transactions whose coordinators left locks or records behind. Does constant work if
     /// there are none, and never blocks.
     public void sweep() {
@@ -125,28 +113,26 @@ public final class Transactions implements LockSettler {
     /// Recovers one transaction after another, each with its own short timeout, so that an
     /// unreachable record does not delay the others. Locks come first, because they block clients.
     private CompletableFuture<Void> end(List<ListLocksResponse> left, Deadline deadline) {
-        Map<TransactionId, List<Bytes>> locked = new LinkedHashMap<>();
+        Map<TransactionId, Optional<Bytes>> locked = new LinkedHashMap<>();
         left.stream()
                 .flatMap(of -> of.getLocksList().stream())
-                .forEach(lock ->
-                        locked.computeIfAbsent(lock.getTransaction(), id -> new ArrayList<>())
-                                .add(key(lock)));
+                .forEach(lock -> locked.putIfAbsent(lock.getTransaction(), Optional.of(key(lock))));
         left.stream()
                 .flatMap(of -> of.getUnfinishedList().stream())
-                .forEach(id -> locked.putIfAbsent(id, List.of()));
-        Deadline soon = execution.network().deadline(UNFINISHED_DEADLINE);
+                .forEach(id -> locked.putIfAbsent(id, Optional.empty()));
         List<Bytes> silent = new ArrayList<>();
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (var each : locked.entrySet()) {
-            Deadline until = each.getValue().isEmpty() ? soon : deadline;
-            all = all.thenCompose(before -> recover(each.getKey(), each.getValue(), silent, until));
+            all =
+                    all.thenCompose(
+                            before -> recover(each.getKey(), each.getValue(), silent, deadline));
         }
         return all;
     }
 
     /// @param silent home keys whose partitions are skipped for the rest of this sweep
     private CompletableFuture<Void> recover(
-            TransactionId id, List<Bytes> locked, List<Bytes> silent, Deadline deadline) {
+            TransactionId id, Optional<Bytes> locked, List<Bytes> silent, Deadline deadline) {
         if (deadline.isExpired()
                 || silent.stream().anyMatch(other -> steps.areTogether(List.of(other, home(id))))) {
             return CompletableFuture.completedFuture(null);
@@ -154,7 +140,7 @@ public final class Transactions implements LockSettler {
         Deadline own = deadline.minimum(execution.network().deadline(RECOVERY_DEADLINE));
         return runner.run(TransactionRecovery.recover(id, locked), own)
                 .thenAccept(recovery -> {
-                    if (!locked.isEmpty()
+                    if (locked.isPresent()
                             ? recovery == Recovery.RECORD_SILENT
                             : recovery != Recovery.ENDED) {
                         silent.add(home(id));
