@@ -113,9 +113,9 @@ final class ClusterRun extends ClusterScenario {
                 SWEEPS,
                 () ->
                         nodes.onEachNode(replicas -> {
-                            replicas.sweepStrays();
-                            replicas.sweepRetention();
-                            replicas.sweepChanges();
+                            replicas.sweeps().sweepStrays();
+                            replicas.sweeps().sweepRetention();
+                            replicas.sweeps().sweepChanges();
                         }));
         await(
                 () -> table().filter(table -> table.state() == Table.State.ACTIVE).isPresent(),

@@ -14,7 +14,7 @@ import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.count.TableCount;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.replica.Replica;
-import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
@@ -67,7 +67,7 @@ final class CountsRun extends ClusterScenario {
 
     @Override
     protected void start() {
-        every(SWEEPS, () -> nodes.onEachNode(Replicas::sweepCounts));
+        every(SWEEPS, () -> nodes.sweep(Sweeps::sweepCounts));
         repeat(PAUSE_MAX, this::isFaulty, this::write);
     }
 

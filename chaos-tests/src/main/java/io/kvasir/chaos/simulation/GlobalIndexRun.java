@@ -306,9 +306,9 @@ final class GlobalIndexRun extends ClusterScenario {
             nodes.readIndexBy(name, known.feeder);
         }
         known.feeder.sweep();
-        replica.sweepStrays();
-        replica.sweepRetention();
-        replica.sweepChanges();
+        replica.sweeps().sweepStrays();
+        replica.sweeps().sweepRetention();
+        replica.sweeps().sweepChanges();
     }
 
     /// The indexes that the control plane allows reads from: those backfilled from all table

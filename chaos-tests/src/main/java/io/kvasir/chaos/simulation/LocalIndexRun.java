@@ -20,7 +20,7 @@ import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.replica.Replica;
-import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.routing.execute.page.LocalIndexRange;
 import io.kvasir.routing.request.ReadOptions;
@@ -167,9 +167,9 @@ final class LocalIndexRun extends ClusterScenario {
         if (random.nextInt(SWEEPS_ONE_IN) > 0) {
             return;
         }
-        nodes.onEachNode(Replicas::sweepStrays);
-        nodes.onEachNode(Replicas::sweepRetention);
-        nodes.onEachNode(Replicas::sweepChanges);
+        nodes.sweep(Sweeps::sweepStrays);
+        nodes.sweep(Sweeps::sweepRetention);
+        nodes.sweep(Sweeps::sweepChanges);
     }
 
     private static Bytes key(int number) {

@@ -28,6 +28,7 @@ import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.TableSettingsCodec;
@@ -239,7 +240,7 @@ final class SimulatedRegion implements ReplicaTables {
     }
 
     void deleteExpired() {
-        nodes.replicas(name).ifPresent(Replicas::sweepExpired);
+        nodes.replicas(name).map(Replicas::sweeps).ifPresent(Sweeps::sweepExpired);
     }
 
     private void maintain(Table current) {

@@ -15,7 +15,7 @@ import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.proposer.ProposerClock;
-import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.testkit.Seed;
@@ -199,9 +199,9 @@ final class StreamRun extends ClusterScenario {
 
     private void sweep() {
         controlPlane.abortMerges();
-        nodes.onEachNode(Replicas::sweepStrays);
-        nodes.onEachNode(Replicas::sweepRetention);
-        nodes.onEachNode(Replicas::sweepChanges);
+        nodes.sweep(Sweeps::sweepStrays);
+        nodes.sweep(Sweeps::sweepRetention);
+        nodes.sweep(Sweeps::sweepChanges);
     }
 
     private static Bytes key(int number) {

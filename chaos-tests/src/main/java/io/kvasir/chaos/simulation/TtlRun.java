@@ -18,7 +18,7 @@ import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.replica.Replica;
-import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Space;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.testkit.Seed;
@@ -149,10 +149,10 @@ final class TtlRun extends ClusterScenario {
 
     private void sweep() {
         receiveClusterTime();
-        nodes.onEachNode(Replicas::sweepExpired);
-        nodes.onEachNode(Replicas::sweepStrays);
-        nodes.onEachNode(Replicas::sweepRetention);
-        nodes.onEachNode(Replicas::sweepChanges);
+        nodes.sweep(Sweeps::sweepExpired);
+        nodes.sweep(Sweeps::sweepStrays);
+        nodes.sweep(Sweeps::sweepRetention);
+        nodes.sweep(Sweeps::sweepChanges);
     }
 
     /// Applies the control plane's assignments, as a node does.

@@ -24,7 +24,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.index.IndexFeeds;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.replica.Replica;
-import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.testkit.Seed;
@@ -239,8 +239,8 @@ class IdleTablesTest {
     }
 
     private void sweepEverySecond() {
-        nodes.onEachNode(Replicas::sweepExpired);
-        nodes.onEachNode(Replicas::sweepCounts);
+        nodes.sweep(Sweeps::sweepExpired);
+        nodes.sweep(Sweeps::sweepCounts);
         simulation.schedule(Duration.ofSeconds(1), this::sweepEverySecond);
     }
 

@@ -169,10 +169,10 @@ class LeftoverSimulationTest {
             nodes.replicas(nodes.names.get(node))
                     .ifPresent(replicas -> {
                         if (node > 0 || !isFaulty()) {
-                            replicas.sweepStrays();
+                            replicas.sweeps().sweepStrays();
                         }
-                        replicas.sweepRetention();
-                        replicas.sweepChanges();
+                        replicas.sweeps().sweepRetention();
+                        replicas.sweeps().sweepChanges();
                     });
         }
 

@@ -246,7 +246,7 @@ public final class ActionExecutor {
     private void rulesApplied(Replica replica, TableRules rules) {
         finished.run();
         if (rules.ttl().filter(rule -> rule.walk().isPresent()).isPresent()) {
-            var _ = replicas.backfillTtl(replica).thenRun(finished);
+            var _ = replicas.sweeps().backfillTtl(replica).thenRun(finished);
         }
     }
 

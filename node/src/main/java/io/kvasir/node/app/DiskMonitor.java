@@ -5,7 +5,6 @@ import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.node.store.rocksdb.Reclaimer;
 import io.kvasir.replication.LocalDisk;
 import io.kvasir.runtime.http.DiskSpace;
-import io.kvasir.runtime.lifecycle.Closing;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
@@ -46,7 +45,8 @@ final class DiskMonitor implements LocalDisk {
                 .register(registry);
     }
 
-    void start(NodeThreads threads, Closing parts, Reclaimer reclaimer) {
+    void start(NodeRuntime runtime, Reclaimer reclaimer) {
+        NodeThreads threads = runtime.threads();
         threads.every(threads.loop("disk-"), SAMPLES, () -> sample(reclaimer));
         threads.every(
                 threads.loop("reclaim-"),
@@ -56,7 +56,7 @@ final class DiskMonitor implements LocalDisk {
                         reclaimer.compactNext();
                     }
                 });
-        parts.add(reclaimer);
+        runtime.own(reclaimer);
     }
 
     /// Under pressure every call measures, because a burst between samples could fill the disk.

@@ -6,6 +6,7 @@ import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.cache.ItemCache;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.runtime.http.Gauges;
@@ -56,7 +57,7 @@ final class NodeMetrics {
                 () -> replicas.pacer().share(Priority.NORMAL));
         gauges.add("kvasir.node.replicas.quarantined", "Corrupt replicas", this::quarantined);
         gauges.add("kvasir.node.replicas.room", "Replicas that fit", replicas::replicaCapacity);
-        FunctionCounter.builder("kvasir.expiry.deleted", replicas, Replicas::expiredItems)
+        FunctionCounter.builder("kvasir.expiry.deleted", replicas.sweeps(), Sweeps::expiredItems)
                 .description("Items that this node deleted by TTL")
                 .register(registry);
         gauges.add("kvasir.raft.apply.lag.entries", "Most unapplied entries", this::applyLag);

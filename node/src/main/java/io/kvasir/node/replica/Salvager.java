@@ -10,14 +10,12 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.ReplicaReport;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.LogSalvage;
-import io.kvasir.replication.Member;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -35,10 +33,7 @@ public final class Salvager {
     private final BiFunction<PartitionId, BooleanSupplier, Optional<StoreSalvage>> stores;
     private final LogSalvage logs;
     private final Map<PartitionId, ReplicaReport> surveys = new ConcurrentHashMap<>();
-    private final Map<PartitionId, Order> orders = new ConcurrentSkipListMap<>();
     private int paused;
-
-    private record Order(RecoverySeed seed, List<Member> members) {}
 
     private interface Step {
         void run(DamagedReplica source) throws IOException;
@@ -52,8 +47,6 @@ public final class Salvager {
         this.replicas = replicas;
         this.stores = stores;
         this.logs = logs;
-        replicas.salvageBy(
-                (seed, members) -> orders.put(seed.partition().id(), new Order(seed, members)));
     }
 
     /// Blocks for as long as it takes to read the replicas; single-threaded.
@@ -62,12 +55,10 @@ public final class Salvager {
             paused--;
             return;
         }
-        orders.forEach((partition, order) -> {
-            run(
-                    order.seed().survivor().orElseThrow(),
-                    source -> replicas.salvage(order.seed(), order.members(), source));
-            orders.remove(partition);
-        });
+        replicas.drainSalvages(salvage ->
+                run(
+                        salvage.seed().survivor().orElseThrow(),
+                        source -> replicas.salvage(salvage, source)));
         for (PartitionId partition : replicas.damaged()) {
             if (!surveys.getOrDefault(partition, ReplicaReport.getDefaultInstance())
                     .getDamage()

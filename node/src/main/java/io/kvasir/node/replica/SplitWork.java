@@ -4,7 +4,6 @@ import io.kvasir.model.Safeguard;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.SplitManifest.Phase;
@@ -15,10 +14,8 @@ import io.kvasir.node.replica.SplitSteps.Step;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.replication.GroupId;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
-import io.kvasir.replication.ReplicationServer;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,32 +32,14 @@ import org.slf4j.LoggerFactory;
 final class SplitWork {
     private static final Logger LOG = LoggerFactory.getLogger(SplitWork.class);
 
-    private final ReplicaId self;
+    private final ReplicaStorage storage;
     private final NodeStore stores;
-    private final ReplicationServer server;
-    private final SnapshotSource snapshots;
-    private final FaultHandler faults;
     private final SplitSteps steps;
-    private final Runner runner;
+    private final ReplicaStorage.Runner runner;
 
-    /// A callback that starts a replica on a log.
-    interface Runner {
-        void run(PartitionStateMachine machine, ReplicatedLog log);
-    }
-
-    SplitWork(
-            ReplicaId self,
-            NodeStore stores,
-            ReplicationServer server,
-            SnapshotSource snapshots,
-            FaultHandler faults,
-            SplitSteps steps,
-            Runner runner) {
-        this.self = self;
-        this.stores = stores;
-        this.server = server;
-        this.snapshots = snapshots;
-        this.faults = faults;
+    SplitWork(ReplicaStorage storage, SplitSteps steps, ReplicaStorage.Runner runner) {
+        this.storage = storage;
+        this.stores = storage.stores();
         this.steps = steps;
         this.runner = runner;
     }
@@ -80,7 +59,7 @@ final class SplitWork {
                 // The split stays pending, because the parent may have the last copy of the child's
                 // keys.
                 parent.quarantine(e);
-                if (!server.isStored(group(split.child()))) {
+                if (!storage.hasLog(split.child())) {
                     stores.drop(split.child());
                 }
                 return;
@@ -90,17 +69,17 @@ final class SplitWork {
 
     private void make(Replica parent, SplitManifest split) {
         PartitionId child = split.child();
-        if (server.isStored(group(child))) {
+        if (storage.hasLog(child)) {
             LOG.info("partition {}: replica created by a split of {}", child, parent.partition());
             return;
         }
-        if (!split.hasPeer(self)) {
+        if (!split.hasPeer(storage.self())) {
             LOG.info("{} was split off {} before this replica joined", child, parent.partition());
             return;
         }
         // A store without a log is the leftover of an interrupted attempt.
         stores.drop(child);
-        if (server.wasRemoved(group(child))) {
+        if (storage.wasRemoved(child)) {
             // The child was removed from this node, and a new parent replica is replaying its log.
             // If the child returns, it does so by its own assignment.
             LOG.info(
@@ -147,13 +126,7 @@ final class SplitWork {
     }
 
     private void found(Replica parent, PartitionStore store, List<Member> peers) {
-        PartitionStateMachine machine = PartitionStateMachine.open(store, snapshots, faults);
-        if (machine == null) {
-            throw new IllegalStateException(
-                    "the seeded store of a split's child has no partition state");
-        }
-        ReplicatedLog log = server.create(group(store.partition()), peers, machine);
-        runner.run(machine, log);
+        ReplicatedLog log = storage.createFrom(store, peers, runner);
         // The parent's leader also leads the child, which avoids an election timeout.
         if (parent.leadership().ready()) {
             log.campaign();
@@ -161,13 +134,8 @@ final class SplitWork {
     }
 
     private void join(SplitManifest split) {
-        PartitionStateMachine machine =
-                PartitionStateMachine.create(
-                        stores.create(split.child()),
-                        PartitionState.initial(split.child(), Epoch.FIRST, split.range()),
-                        snapshots,
-                        faults);
-        runner.run(machine, server.create(group(split.child()), List.of(), machine));
+        storage.createChild(
+                PartitionState.initial(split.child(), Epoch.FIRST, split.range()), runner);
         LOG.info("{} was split off without this replica, which will get a snapshot", split.child());
     }
 
@@ -177,9 +145,5 @@ final class SplitWork {
         parent.store().flush().join();
         parent.reclaim(split);
         steps.reached(Step.CLEARED, parent.partition());
-    }
-
-    private static GroupId group(PartitionId partition) {
-        return new GroupId(partition.value());
     }
 }

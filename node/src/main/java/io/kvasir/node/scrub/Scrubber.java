@@ -125,13 +125,16 @@ public final class Scrubber {
     /// The reports for a heartbeat, by partition.
     public Map<Long, ScrubReport> reports() {
         Map<Long, ScrubReport> reports = new HashMap<>();
-        replicas.sweep(
-                _ -> replicas.level().has(Level.SCRUBS),
-                replica -> {
-                    ScrubRecord record = record(replica);
-                    var own = finding(replica, record).toBuilder().setReplica(self.toString());
-                    reports.put(replica.partition().value(), own.setRecord(record).build());
-                });
+        replicas.sweeps()
+                .sweep(
+                        _ -> replicas.level().has(Level.SCRUBS),
+                        replica -> {
+                            ScrubRecord record = record(replica);
+                            var own =
+                                    finding(replica, record).toBuilder()
+                                            .setReplica(self.toString());
+                            reports.put(replica.partition().value(), own.setRecord(record).build());
+                        });
         return reports;
     }
 
@@ -145,15 +148,16 @@ public final class Scrubber {
         firstSeenMs.keySet().retainAll(Set.copyOf(replicas.all()));
         replicas.all().forEach(replica -> firstSeenMs.putIfAbsent(replica, nowMs));
         List<LedScrub> led = new ArrayList<>();
-        replicas.sweep(
-                each ->
-                        replicas.level().has(Level.SCRUBS)
-                                && each.leadership().ready()
-                                && !each.state().isSealed(),
-                each -> {
-                    var order = orders.getOrDefault(each.partition().value(), NO_ORDER);
-                    led.add(new LedScrub(each, record(each), order, nowMs));
-                });
+        replicas.sweeps()
+                .sweep(
+                        each ->
+                                replicas.level().has(Level.SCRUBS)
+                                        && each.leadership().ready()
+                                        && !each.state().isSealed(),
+                        each -> {
+                            var order = orders.getOrDefault(each.partition().value(), NO_ORDER);
+                            led.add(new LedScrub(each, record(each), order, nowMs));
+                        });
         List<LedScrub> running = led.stream().filter(each -> each.record().getRunning()).toList();
         running.forEach(each -> each.advance(self));
         led.stream()

@@ -53,7 +53,7 @@ final class Locks {
             if (replica.state().locks() > 0) {
                 list(replica, request.getOlderThanMs(), limit, locks);
             }
-            replicas.unfinished(replica.partition()).stream()
+            replicas.sweeps().unfinished(replica.partition()).stream()
                     .limit(limit - response.getUnfinishedCount())
                     .forEach(id -> response.addUnfinished(Steps.wire(id)));
         }

@@ -571,6 +571,7 @@ class ThreeNodesIT {
         nodes.corruptTables(leader);
         nodes.node(leader)
                 .replicas()
+                .sweeps()
                 .sweep(
                         _ -> true,
                         each ->

@@ -13,14 +13,18 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexBarriers;
+import io.kvasir.node.proposer.DiskAdmission;
 import io.kvasir.node.proposer.ProposerClock;
+import io.kvasir.node.proposer.ProposerFactory;
 import io.kvasir.node.proposer.ProposerMetrics;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
+import io.kvasir.node.replica.ReplicaStorage;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.replica.SnapshotSource;
 import io.kvasir.node.replica.SplitSteps;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.service.ClusterIdCheck;
 import io.kvasir.node.service.DiskReads;
 import io.kvasir.node.service.RequestMetrics;
@@ -208,17 +212,17 @@ public final class SimulatedNodes {
         SimulatedHost host = network.start(server.node());
         Agent agent = agents.apply(this, host);
         ProposerClock clock = agent.clock();
-        Replicas running =
-                new Replicas(
+        ReplicaStorage storage =
+                new ReplicaStorage(
                         server.member().replica(),
                         disk(server.node()).mount(flushes, server::isRunning),
                         server,
                         snapshotSourceFor(server),
-                        (leader, partition) ->
-                                readBarrier(server.node(), leader.value(), partition)
-                                        .thenApply(index -> new LogPosition(0, index)),
                         (message, cause) ->
                                 errors.add(server.node() + ": " + message + ": " + cause),
+                        MoveSteps.NONE);
+        ProposerFactory proposers =
+                new ProposerFactory(
                         server.executor("proposers", TURN_DELAY_MAX),
                         server.executor("prefetches", TURN_DELAY_MAX),
                         new ProposerClock(
@@ -229,10 +233,17 @@ public final class SimulatedNodes {
                                 new VirtualTimers(simulation, () -> true)),
                         new ProposerMetrics(new CompositeMeterRegistry()),
                         agent::level,
+                        DiskAdmission.NONE);
+        Replicas running =
+                new Replicas(
+                        storage,
+                        proposers,
+                        (leader, partition) ->
+                                readBarrier(server.node(), leader.value(), partition)
+                                        .thenApply(index -> new LogPosition(0, index)),
                         server.executor("splits", SPLIT_DELAY_MAX),
                         server.executor("expiry", TURN_DELAY_MAX),
-                        SplitSteps.NONE,
-                        MoveSteps.NONE);
+                        SplitSteps.NONE);
         replicas.put(server.node(), running);
         CapacityMeters capacity =
                 new CapacityMeters(new CompositeMeterRegistry(), simulation::nanoTime, () -> {});
@@ -451,6 +462,11 @@ public final class SimulatedNodes {
     /// Runs an action on the replicas of each running node.
     public void onEachNode(Consumer<Replicas> action) {
         names.forEach(name -> replicas(name).ifPresent(action));
+    }
+
+    /// Runs a sweep on each running node.
+    public void sweep(Consumer<Sweeps> sweep) {
+        onEachNode(each -> sweep.accept(each.sweeps()));
     }
 
     /// The replicas of all partitions that consider themselves leaders.

@@ -14,7 +14,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.proposer.ProposerClock;
-import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactRequest;
@@ -147,10 +147,10 @@ abstract class TransactionScenario extends ClusterScenario {
                 SWEEPS,
                 () -> {
                     controlPlane.abortMerges();
-                    nodes.onEachNode(Replicas::sweepTokens);
-                    nodes.onEachNode(Replicas::sweepStrays);
-                    nodes.onEachNode(Replicas::sweepRetention);
-                    nodes.onEachNode(Replicas::sweepChanges);
+                    nodes.sweep(Sweeps::sweepTokens);
+                    nodes.sweep(Sweeps::sweepStrays);
+                    nodes.sweep(Sweeps::sweepRetention);
+                    nodes.sweep(Sweeps::sweepChanges);
                 });
         if (upgrades || routerFaults.throttling() > 0 || routerFaults.releaseDelayNanos() > 0) {
             nodes.serveThrough(new FaultyStorage(this, nodes));

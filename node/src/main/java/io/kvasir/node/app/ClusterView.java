@@ -1,0 +1,63 @@
+package io.kvasir.node.app;
+
+import io.kvasir.model.cluster.Node;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.node.proposer.ClusterClock;
+import io.kvasir.node.service.GrpcLeaderReadIndex;
+import io.kvasir.node.service.GrpcSnapshotSource;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// A node's knowledge of its cluster, restored from disk and updated by heartbeats, and the factory
+/// of its clients for other nodes.
+final class ClusterView {
+    private final NodeRuntime runtime;
+    private final Assignments assignments;
+    private final ClusterClock clock;
+    private final ClusterMembership membership;
+
+    ClusterView(NodeRuntime runtime, InstantSource wallClock) {
+        this.runtime = runtime;
+        assignments = new Assignments(runtime.directory(), System::nanoTime);
+        clock = new ClusterClock(System::nanoTime, wallClock::millis, hasControlPlane());
+        clock.restore(assignments.keptMs());
+        membership = new ClusterMembership(runtime.directory());
+    }
+
+    boolean hasControlPlane() {
+        return !runtime.config().controlPlanes().isEmpty();
+    }
+
+    OptionalInt underReplicated() {
+        return hasControlPlane() ? assignments.underReplicated() : OptionalInt.of(0);
+    }
+
+    /// A client with its own connections, which close with the node.
+    GrpcLeaderReadIndex newPeerClient() {
+        return runtime.own(
+                new GrpcLeaderReadIndex(
+                        this::addressOf, membership.cluster(), runtime.tls().credentials()));
+    }
+
+    GrpcSnapshotSource newSnapshotSource() {
+        return new GrpcSnapshotSource(
+                this::addressOf, membership.cluster(), runtime.tls().credentials());
+    }
+
+    private Optional<String> addressOf(NodeId node) {
+        return assignments.node(node).map(Node::storageAddress);
+    }
+
+    Assignments assignments() {
+        return assignments;
+    }
+
+    ClusterClock clock() {
+        return clock;
+    }
+
+    ClusterMembership membership() {
+        return membership;
+    }
+}

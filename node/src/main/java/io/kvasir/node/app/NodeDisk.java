@@ -1,0 +1,92 @@
+package io.kvasir.node.app;
+
+import io.kvasir.model.cluster.DiskReserve;
+import io.kvasir.node.app.StorageNode.Hooks;
+import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.replica.ChangeLogQuota;
+import io.kvasir.node.replica.Replicas;
+import io.kvasir.node.replica.Salvager;
+import io.kvasir.node.store.Compactor;
+import io.kvasir.node.store.NodeStore;
+import io.kvasir.node.store.cache.CachedNodeStore;
+import io.kvasir.node.store.cache.ItemCache;
+import io.kvasir.node.store.rocksdb.Reclaimer;
+import io.kvasir.node.store.rocksdb.RocksMetrics;
+import io.kvasir.node.store.rocksdb.RocksNodeStore;
+import io.kvasir.replication.ratis.storage.SegmentSalvage;
+import io.kvasir.runtime.http.DiskSpace;
+import java.time.Duration;
+
+/// A node's RocksDB, with the monitoring, budgeting and reclaiming of its disk space.
+final class NodeDisk {
+    private static final Duration STRAY_SWEEPS = Duration.ofSeconds(10);
+
+    /// The changes that indexes still need may use a tenth of the disk.
+    private static final int INDEX_BACKLOG_PART = 10;
+
+    private final NodeRuntime runtime;
+    private final DiskSpace space;
+    private final DiskMonitor monitor;
+    private final RocksNodeStore rocks;
+    private final NodeStore store;
+
+    NodeDisk(NodeRuntime runtime, DiskSpace space, DelayProbes probes, Hooks hooks) {
+        this.runtime = runtime;
+        this.space = space;
+        NodeConfig config = runtime.config();
+        // Before the store, because it frees space on a full disk.
+        monitor = new DiskMonitor(space, config.data(), probes);
+        var options =
+                new RocksNodeStore.Config(
+                        config.memory().blockCacheBytes(),
+                        config.memory().writeBufferBytes(),
+                        !hooks.losesMemory());
+        rocks = runtime.own(RocksNodeStore.open(runtime.directory().store(), options, space));
+        RocksMetrics.bind(runtime.registry(), rocks);
+        ItemCache items = new ItemCache(config.memory().itemCacheBytes());
+        NodeMetrics.bind(runtime.registry(), items);
+        store = new CachedNodeStore(rocks, items);
+    }
+
+    /// Paces compactions, and starts the loops that measure and free space.
+    void startReclaiming(Replicas replicas) {
+        rocks.paceCompactions(() -> replicas.pacer().share(Priority.COMPACTION));
+        space.bind(runtime.registry());
+        monitor.bind(runtime.registry());
+        monitor.start(runtime, new Reclaimer(rocks));
+        Reclaimer strays = new Reclaimer(rocks);
+        Compactor compactor =
+                (partition, range) -> monitor.mayFlush() && strays.compact(partition, range);
+        NodeThreads threads = runtime.threads();
+        threads.every(
+                threads.loop("stray-sweep-"),
+                STRAY_SWEEPS,
+                () -> replicas.sweeps().sweepStrays(compactor));
+        // Closed before its loop, which would wait for a compaction.
+        runtime.own(strays);
+    }
+
+    Salvager newSalvager(Replicas replicas) {
+        return new Salvager(
+                replicas, rocks::salvage, new SegmentSalvage(runtime.directory().raft()));
+    }
+
+    long indexBacklogBytesMax() {
+        return space.totalBytes() / INDEX_BACKLOG_PART;
+    }
+
+    long changeLogBytesMax(long changeBytes) {
+        long free = space.freeBytes() - DiskReserve.of(space.totalBytes()).resumeBytes();
+        return runtime.config().changeLogBytesMax() > 0
+                ? runtime.config().changeLogBytesMax()
+                : ChangeLogQuota.defaultLimit(space.totalBytes(), free, changeBytes);
+    }
+
+    NodeStore store() {
+        return store;
+    }
+
+    DiskMonitor monitor() {
+        return monitor;
+    }
+}
