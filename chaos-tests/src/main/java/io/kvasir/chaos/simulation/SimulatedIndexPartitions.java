@@ -140,7 +140,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
 
     private StepResult judged(FeedResponse response) {
         if (!response.hasError()) {
-            return response.getTaken() ? StepResult.TAKEN : StepResult.SUPERSEDED;
+            return response.getTaken() ? StepResult.ACCEPTED : StepResult.SUPERSEDED;
         }
         if (response.getError().getCode() == ErrorCode.WRONG_PARTITION.number()) {
             look();

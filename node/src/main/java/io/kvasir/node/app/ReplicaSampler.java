@@ -185,7 +185,7 @@ final class ReplicaSampler {
         }
         for (FeedProgress feed : rules.feeds()) {
             double share =
-                    feed.shareWalked(
+                    feed.shareBackfilled(
                             replica.state().range(),
                             range -> replica.store().storedBytes(Splits.items(range)));
             report.putBackfilledBytes(feed.index().value(), Math.round(share * bytes));

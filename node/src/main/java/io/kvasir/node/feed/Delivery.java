@@ -34,7 +34,7 @@ final class Delivery {
     private final KeyspaceId index;
     private final FeedSession session;
     private final LongSupplier nanoTime;
-    private final AtomicLong number = new AtomicLong();
+    private final AtomicLong sequence = new AtomicLong();
 
     /// @param nanoTime the monotonic clock
     Delivery(
@@ -51,24 +51,25 @@ final class Delivery {
     /// The delivery result for one partition.
     ///
     /// @param keys the partition's key range
-    /// @param result TAKEN if it accepted every step
-    record Arrival(KeyRange keys, StepResult result, long nanos) {
+    /// @param result ACCEPTED if it accepted every step
+    record PartitionResult(KeyRange keys, StepResult result, long nanos) {
         /// The result when no partition is known for a key.
-        private static final Arrival NOWHERE = new Arrival(KeyRange.ALL, StepResult.FAILED, 0);
+        private static final PartitionResult UNROUTABLE =
+                new PartitionResult(KeyRange.ALL, StepResult.FAILED, 0);
     }
 
     /// The steps queued for one partition.
-    private record PartitionQueue(Partition partition, Deque<Piece> pieces) {}
+    private record PartitionQueue(Partition partition, Deque<Batch> batches) {}
 
     /// A partition in one epoch. The map may be refreshed between two entries, and keys that the
     /// partition holds in the new map must not count as part of its old range.
-    private record Holder(PartitionId partition, Epoch epoch) {
-        static Holder of(Partition partition) {
-            return new Holder(partition.id(), partition.epoch());
+    private record PartitionEpoch(PartitionId partition, Epoch epoch) {
+        static PartitionEpoch of(Partition partition) {
+            return new PartitionEpoch(partition.id(), partition.epoch());
         }
     }
 
-    private static final class Piece {
+    private static final class Batch {
         private final List<IndexEntry> puts = new ArrayList<>();
         private final List<Bytes> deletes = new ArrayList<>();
         private long bytes;
@@ -80,59 +81,60 @@ final class Delivery {
         }
     }
 
-    CompletableFuture<List<Arrival>> put(List<IndexEntry> entries) {
-        SequencedMap<Holder, PartitionQueue> ways = new LinkedHashMap<>();
+    CompletableFuture<List<PartitionResult>> put(List<IndexEntry> entries) {
+        SequencedMap<PartitionEpoch, PartitionQueue> queues = new LinkedHashMap<>();
         for (IndexEntry entry : entries) {
             long bytes = (long) entry.key().length() + entry.attributes().length();
-            Optional<Piece> piece = piece(ways, entry.key(), bytes);
-            if (piece.isEmpty()) {
-                return CompletableFuture.completedFuture(List.of(Arrival.NOWHERE));
+            Optional<Batch> batch = batch(queues, entry.key(), bytes);
+            if (batch.isEmpty()) {
+                return CompletableFuture.completedFuture(List.of(PartitionResult.UNROUTABLE));
             }
-            piece.get().puts.add(entry);
+            batch.get().puts.add(entry);
         }
-        return send(ways);
+        return send(queues);
     }
 
-    CompletableFuture<List<Arrival>> delete(List<Bytes> entries) {
-        SequencedMap<Holder, PartitionQueue> ways = new LinkedHashMap<>();
+    CompletableFuture<List<PartitionResult>> delete(List<Bytes> entries) {
+        SequencedMap<PartitionEpoch, PartitionQueue> queues = new LinkedHashMap<>();
         for (Bytes entry : entries) {
-            Optional<Piece> piece = piece(ways, entry, entry.length());
-            if (piece.isEmpty()) {
-                return CompletableFuture.completedFuture(List.of(Arrival.NOWHERE));
+            Optional<Batch> batch = batch(queues, entry, entry.length());
+            if (batch.isEmpty()) {
+                return CompletableFuture.completedFuture(List.of(PartitionResult.UNROUTABLE));
             }
-            piece.get().deletes.add(entry);
+            batch.get().deletes.add(entry);
         }
-        return send(ways);
+        return send(queues);
     }
 
-    private Optional<Piece> piece(
-            SequencedMap<Holder, PartitionQueue> ways, Bytes key, long bytes) {
+    private Optional<Batch> batch(
+            SequencedMap<PartitionEpoch, PartitionQueue> queues, Bytes key, long bytes) {
         return partitions
                 .at(key)
                 .map(partition -> {
-                    PartitionQueue way =
-                            ways.computeIfAbsent(
-                                    Holder.of(partition),
+                    PartitionQueue queue =
+                            queues.computeIfAbsent(
+                                    PartitionEpoch.of(partition),
                                     _ -> new PartitionQueue(partition, new ArrayDeque<>()));
-                    if (way.pieces.isEmpty() || !way.pieces.getLast().hasCapacityFor(bytes)) {
-                        way.pieces.addLast(new Piece());
+                    if (queue.batches.isEmpty() || !queue.batches.getLast().hasCapacityFor(bytes)) {
+                        queue.batches.addLast(new Batch());
                     }
-                    Piece piece = way.pieces.getLast();
-                    piece.bytes += bytes;
-                    return piece;
+                    Batch batch = queue.batches.getLast();
+                    batch.bytes += bytes;
+                    return batch;
                 });
     }
 
-    private CompletableFuture<List<Arrival>> send(SequencedMap<Holder, PartitionQueue> ways) {
-        CompletableFuture<List<Arrival>> all = CompletableFuture.completedFuture(List.of());
+    private CompletableFuture<List<PartitionResult>> send(
+            SequencedMap<PartitionEpoch, PartitionQueue> queues) {
+        CompletableFuture<List<PartitionResult>> all = CompletableFuture.completedFuture(List.of());
         long start = nanoTime.getAsLong();
-        for (PartitionQueue way : ways.values()) {
+        for (PartitionQueue queue : queues.values()) {
             all =
                     all.thenCombine(
-                            send(way)
+                            send(queue)
                                     .thenApply(result ->
-                                            new Arrival(
-                                                    way.partition.range(),
+                                            new PartitionResult(
+                                                    queue.partition.range(),
                                                     result,
                                                     nanoTime.getAsLong() - start)),
                             Delivery::with);
@@ -140,29 +142,29 @@ final class Delivery {
         return all;
     }
 
-    private static List<Arrival> with(List<Arrival> arrivals, Arrival more) {
-        List<Arrival> all = new ArrayList<>(arrivals);
+    private static List<PartitionResult> with(List<PartitionResult> results, PartitionResult more) {
+        List<PartitionResult> all = new ArrayList<>(results);
         all.add(more);
         return all;
     }
 
-    private CompletableFuture<StepResult> send(PartitionQueue way) {
-        Piece piece = way.pieces.poll();
-        if (piece == null) {
-            return CompletableFuture.completedFuture(StepResult.TAKEN);
+    private CompletableFuture<StepResult> send(PartitionQueue queue) {
+        Batch batch = queue.batches.poll();
+        if (batch == null) {
+            return CompletableFuture.completedFuture(StepResult.ACCEPTED);
         }
         return partitions
                 .send(
-                        way.partition,
+                        queue.partition,
                         new FeedStep(
                                 index,
                                 session,
-                                number.incrementAndGet(),
-                                piece.puts,
-                                piece.deletes))
+                                sequence.incrementAndGet(),
+                                batch.puts,
+                                batch.deletes))
                 .thenCompose(result ->
-                        result == StepResult.TAKEN
-                                ? send(way)
+                        result == StepResult.ACCEPTED
+                                ? send(queue)
                                 : CompletableFuture.completedFuture(result));
     }
 }

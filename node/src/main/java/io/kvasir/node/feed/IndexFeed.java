@@ -6,7 +6,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.table.Index;
-import io.kvasir.node.feed.Delivery.Arrival;
+import io.kvasir.node.feed.Delivery.PartitionResult;
 import io.kvasir.node.feed.IndexPartitions.StepResult;
 import io.kvasir.node.feed.IndexPressure.Lag;
 import io.kvasir.node.partition.FeedProgress;
@@ -61,7 +61,7 @@ final class IndexFeed {
     private final IndexPartitions partitions;
     private final Executor threads;
     private final IndexWatermark watermark = new IndexWatermark();
-    private final Semaphore turnsOfSlowParts;
+    private final Semaphore slowTurnPermits;
     private final LongSupplier nanoTime;
     private final BooleanSupplier logIsFull;
     private final long lagMs;
@@ -69,7 +69,7 @@ final class IndexFeed {
     private volatile long roundBegunNanos;
     private final SlowParts slow = new SlowParts();
     private volatile @Nullable Session session;
-    private volatile @Nullable Throwable broken;
+    private volatile @Nullable Throwable slowPartFailure;
     private boolean backfilledLast;
     private int redirections;
     private long checkpointedNanos;
@@ -81,11 +81,11 @@ final class IndexFeed {
     /// The action to take after a turn.
     enum Next {
         /// The turn succeeded; continue.
-        MORE,
+        CONTINUE,
         /// Continue the backfill after pausing for writers.
         YIELD,
         /// Retry immediately.
-        AGAIN,
+        RETRY,
         /// Continue after a change, or after [IndexFeed#waitNanos].
         WAIT,
         /// Idle until something changes.
@@ -97,18 +97,18 @@ final class IndexFeed {
     }
 
     /// @param epoch together with `term`, ends the session when it changes
-    /// @param reached the index's progress
-    private record Session(Epoch epoch, long term, Delivery delivery, FeedProgress reached) {
-        Session with(FeedProgress further) {
-            return new Session(epoch, term, delivery, further);
+    /// @param progress the index's progress
+    private record Session(Epoch epoch, long term, Delivery delivery, FeedProgress progress) {
+        Session with(FeedProgress advanced) {
+            return new Session(epoch, term, delivery, advanced);
         }
 
-        boolean isOf(@Nullable Session other) {
+        boolean isSameAs(@Nullable Session other) {
             return other != null && other.delivery == delivery;
         }
     }
 
-    /// @param turnsOfSlowParts limits the concurrent turns of slow parts
+    /// @param slowTurnPermits limits the concurrent turns of slow parts
     /// @param nanoTime the monotonic clock
     /// @param logIsFull whether the change log has reached its disk quota
     /// @param lagMs an artificial delay of changes; 0 except in tests
@@ -118,7 +118,7 @@ final class IndexFeed {
             KeyspaceId index,
             IndexPartitions partitions,
             Executor threads,
-            Semaphore turnsOfSlowParts,
+            Semaphore slowTurnPermits,
             LongSupplier nanoTime,
             BooleanSupplier logIsFull,
             long lagMs) {
@@ -127,13 +127,13 @@ final class IndexFeed {
         this.index = index;
         this.partitions = partitions;
         this.threads = threads;
-        this.turnsOfSlowParts = turnsOfSlowParts;
+        this.slowTurnPermits = slowTurnPermits;
         this.nanoTime = nanoTime;
         this.logIsFull = logIsFull;
         this.lagMs = lagMs;
         this.roundBegunNanos = nanoTime.getAsLong();
         this.checkpointedNanos = roundBegunNanos - CHECKPOINT_INTERVAL_NANOS;
-        this.respondedNanos = nanoTime.getAsLong() - SlowParts.RESPONSES_NANOS_MAX;
+        this.respondedNanos = nanoTime.getAsLong() - SlowParts.RESPONSIVE_WINDOW_NANOS;
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
     }
 
@@ -143,17 +143,17 @@ final class IndexFeed {
 
     /// The time of the oldest change not yet in the index, in milliseconds; 0 if there is none.
     long behindSinceMs() {
-        Lag behind = behind();
-        return SlowParts.earlier(behind.responsive(), behind.silent());
+        Lag lag = lag();
+        return SlowParts.earlier(lag.responsive(), lag.unresponsive());
     }
 
-    private Lag behind() {
+    private Lag lag() {
         long now = nanoTime.getAsLong();
         long responsive = slow.behindSinceMs(true, now);
-        long silent = slow.behindSinceMs(false, now);
+        long unresponsive = slow.behindSinceMs(false, now);
         return SlowParts.isRecent(respondedNanos, now)
-                ? new Lag(SlowParts.earlier(responsive, behindSinceMs), silent)
-                : new Lag(responsive, SlowParts.earlier(silent, behindSinceMs));
+                ? new Lag(SlowParts.earlier(responsive, behindSinceMs), unresponsive)
+                : new Lag(responsive, SlowParts.earlier(unresponsive, behindSinceMs));
     }
 
     /// When the backfill's current round began: some existing items, then the changes made
@@ -176,13 +176,13 @@ final class IndexFeed {
 
     /// Runs one turn. Reads from disk, and must not be called concurrently.
     CompletableFuture<Next> turn(long nowNanos) {
-        Throwable failure = broken;
+        Throwable failure = slowPartFailure;
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
         PartitionState state = replica.state();
         long term = replica.leadership().term();
-        Optional<FedIndex> fed = fed(state);
+        Optional<FedIndex> fed = fedIndex(state);
         if (fed.isEmpty()) {
             endSession();
             return CompletableFuture.completedFuture(Next.END);
@@ -192,26 +192,26 @@ final class IndexFeed {
             // A session costs a log entry, so an idle index gets none.
             if (isCaughtUp(state, fed.get().rules())) {
                 endSession();
-                watermark.reached(state.epoch(), state.hybridTime());
+                watermark.advance(state.epoch(), state.hybridTime());
                 return CompletableFuture.completedFuture(Next.IDLE);
             }
             slow.clear();
-            return open(state, term);
+            return openSession(state, term);
         }
-        open = open.with(slow.joined(open.reached, nowNanos));
+        open = open.with(slow.removeCaughtUp(open.progress, nowNanos));
         session = open;
         for (SlowPart part : slow.due(nowNanos)) {
             advance(part, open);
         }
         Turn turn = new Turn(state, open, fed.get(), null);
-        boolean backfills = open.reached.walk().isPresent();
+        boolean backfills = open.progress.backfillFrom().isPresent();
         backfilledLast = backfills && !backfilledLast;
         CompletableFuture<Next> done = backfilledLast ? turn.backfill() : turn.changes(backfills);
         return done.thenComposeAsync(
                 next -> {
                     pressure.update(
                             fed.get().index().name(),
-                            behind(),
+                            lag(),
                             HybridTime.millis(replica.state().hybridTime()),
                             logIsFull);
                     return checkpoint(next, nowNanos);
@@ -229,7 +229,7 @@ final class IndexFeed {
     /// Whether the stored checkpoint covers all items and changes.
     private boolean isCaughtUp(PartitionState state, TableRules rules) {
         FeedProgress stored = rules.feed(index).orElse(null);
-        if (stored == null || stored.walk().isPresent()) {
+        if (stored == null || stored.backfillFrom().isPresent()) {
             return false;
         }
         boolean[] any = {false};
@@ -250,7 +250,7 @@ final class IndexFeed {
     private record FedIndex(TableRules rules, Index index) {}
 
     /// @return empty if this replica does not feed the index
-    private Optional<FedIndex> fed(PartitionState state) {
+    private Optional<FedIndex> fedIndex(PartitionState state) {
         if (!replica.leadership().ready() || state.isSealed()) {
             return Optional.empty();
         }
@@ -265,22 +265,22 @@ final class IndexFeed {
 
     /// Runs turns of a slow part until it has caught up or a turn fails.
     private void advance(SlowPart part, Session open) {
-        if (!turnsOfSlowParts.tryAcquire()) {
+        if (!slowTurnPermits.tryAcquire()) {
             return;
         }
-        if (!slow.begin(part, open.reached)) {
-            turnsOfSlowParts.release();
+        if (!slow.begin(part, open.progress)) {
+            slowTurnPermits.release();
             return;
         }
         var _ =
                 CompletableFuture.completedFuture(open)
                         .thenComposeAsync(in -> turn(part, in), threads)
                         .whenComplete((next, failure) -> {
-                            turnsOfSlowParts.release();
+                            slowTurnPermits.release();
                             Session now = session;
                             if (failure != null) {
-                                broken = failure;
-                            } else if (next == Next.MORE && now != null && now.isOf(open)) {
+                                slowPartFailure = failure;
+                            } else if (next == Next.CONTINUE && now != null && now.isSameAs(open)) {
                                 advance(part, now);
                             }
                         });
@@ -288,41 +288,44 @@ final class IndexFeed {
 
     private CompletableFuture<Next> turn(SlowPart part, Session open) {
         PartitionState state = replica.state();
-        Optional<FedIndex> fed = fed(state);
-        if (fed.isEmpty() || !open.epoch.equals(state.epoch()) || !open.isOf(session)) {
-            slow.failed(part, nanoTime.getAsLong());
+        Optional<FedIndex> fed = fedIndex(state);
+        if (fed.isEmpty() || !open.epoch.equals(state.epoch()) || !open.isSameAs(session)) {
+            slow.onFailure(part, nanoTime.getAsLong());
             return CompletableFuture.completedFuture(Next.BACK_OFF);
         }
         Turn turn = new Turn(state, open, fed.get(), part);
-        return part.backfills ? turn.backfill() : turn.changes(part.reached.walk().isPresent());
+        return part.backfills
+                ? turn.backfill()
+                : turn.changes(part.progress.backfillFrom().isPresent());
     }
 
-    private CompletableFuture<Next> open(PartitionState state, long term) {
+    private CompletableFuture<Next> openSession(PartitionState state, long term) {
         long id = IndexFeeds.nextSession(state);
-        Opening opening = new Opening(state.epoch(), id);
+        OpenSession opening = new OpenSession(state.epoch(), id);
         return replica.proposer()
                 .submit(opening)
                 .thenApplyAsync(
                         done -> {
                             PartitionState now = replica.state();
-                            Optional<FeedProgress> reached =
+                            Optional<FeedProgress> progress =
                                     now.tables().rules(table).flatMap(rules -> rules.feed(index));
                             if (!done
-                                    || !opening.begun.get()
+                                    || !opening.opened.get()
                                     || !now.epoch().equals(state.epoch())
-                                    || reached.isEmpty()) {
+                                    || progress.isEmpty()) {
                                 return Next.BACK_OFF;
                             }
                             FeedSession opened = new FeedSession(state.range(), id);
                             Delivery delivery = new Delivery(partitions, index, opened, nanoTime);
-                            session = new Session(state.epoch(), term, delivery, reached.get());
-                            return Next.AGAIN;
+                            session = new Session(state.epoch(), term, delivery, progress.get());
+                            return Next.RETRY;
                         },
                         threads);
     }
 
-    private record Opening(Epoch epoch, long id, AtomicBoolean begun) implements SystemCommand {
-        Opening(Epoch epoch, long id) {
+    private record OpenSession(Epoch epoch, long id, AtomicBoolean opened)
+            implements SystemCommand {
+        OpenSession(Epoch epoch, long id) {
             this(epoch, id, new AtomicBoolean());
         }
 
@@ -330,7 +333,7 @@ final class IndexFeed {
         public List<Mutation> evaluate(
                 PartitionState state, long nowMs, Function<Bytes, @Nullable Bytes> view) {
             List<Mutation> mutations = IndexFeeds.open(state, epoch);
-            begun.set(!mutations.isEmpty());
+            opened.set(!mutations.isEmpty());
             return mutations;
         }
 
@@ -347,14 +350,14 @@ final class IndexFeed {
             // A slow part has found the session superseded.
             return CompletableFuture.completedFuture(next == Next.IDLE ? Next.BACK_OFF : next);
         }
-        FeedProgress reached = slow.reached(open.reached);
+        FeedProgress progress = slow.progress(open.progress);
         Optional<FeedProgress> stored =
                 replica.state().tables().rules(table).flatMap(rules -> rules.feed(index));
-        boolean wasBackfilling = stored.isPresent() && stored.get().walk().isPresent();
+        boolean wasBackfilling = stored.isPresent() && stored.get().backfillFrom().isPresent();
         boolean isDue =
                 nowNanos - checkpointedNanos >= CHECKPOINT_INTERVAL_NANOS
-                        || (wasBackfilling && reached.walk().isEmpty());
-        boolean isStored = stored.equals(Optional.of(reached));
+                        || (wasBackfilling && progress.backfillFrom().isEmpty());
+        boolean isStored = stored.equals(Optional.of(progress));
         Next then = next == Next.IDLE && !(isStored && slow.isEmpty()) ? Next.WAIT : next;
         if (isStored || !isDue) {
             return CompletableFuture.completedFuture(then);
@@ -362,7 +365,7 @@ final class IndexFeed {
         checkpointedNanos = nowNanos;
         return replica.proposer()
                 .submit((state, nowMs, view) ->
-                        IndexFeeds.advance(state, open.epoch, table, reached, view))
+                        IndexFeeds.advance(state, open.epoch, table, progress, view))
                 .thenApply(_ -> then);
     }
 
@@ -371,8 +374,8 @@ final class IndexFeed {
         private final PartitionState state;
         private final Session open;
         private final @Nullable SlowPart part;
-        private final FeedProgress reached;
-        private final List<KeyRange> others;
+        private final FeedProgress progress;
+        private final List<KeyRange> excluded;
         private final FeedRound round;
         private int records;
         private @Nullable Bytes last;
@@ -381,15 +384,15 @@ final class IndexFeed {
         private boolean isBehind;
 
         /// All changes up to this version are in this round or an earlier one.
-        private long complete;
+        private long coveredVersion;
 
         /// @param part null for a turn that covers all parts except the slow ones
         Turn(PartitionState state, Session open, FedIndex fed, @Nullable SlowPart part) {
             this.state = state;
             this.open = open;
             this.part = part;
-            this.reached = part == null ? open.reached : part.reached;
-            this.others = part == null ? slow.keys() : KeyRanges.beyond(part.keys);
+            this.progress = part == null ? open.progress : part.progress;
+            this.excluded = part == null ? slow.keys() : KeyRanges.beyond(part.keys);
             this.round = new FeedRound(fed.rules(), fed.index(), replica::get);
         }
 
@@ -397,44 +400,45 @@ final class IndexFeed {
         CompletableFuture<Next> changes(boolean backfills) {
             replica.store()
                     .scan(
-                            ChangeRecord.ofTable(table, reached.changes()),
+                            ChangeRecord.ofTable(table, progress.changes()),
                             Direction.FORWARD,
                             Tier.DISK,
                             this::change);
             Bytes end = last;
-            complete =
+            coveredVersion =
                     end == null || hasCapacity()
                             ? state.hybridTime()
                             : ChangeRecord.version(end) - 1;
             if (!isBehind) {
-                behind(0);
+                setBehindSince(0);
             }
             if (end == null) {
-                advanceWatermark(reached);
+                advanceWatermark(progress);
                 return backfills ? backfill() : CompletableFuture.completedFuture(caughtUp());
             }
-            FeedProgress further =
-                    new FeedProgress(index, ChangeRecord.position(end).successor(), reached.walk());
+            FeedProgress advanced =
+                    new FeedProgress(
+                            index, ChangeRecord.position(end).successor(), progress.backfillFrom());
             return lagMs > 0 && isBehind
-                    ? deliverLate(further, ChangeRecord.version(end))
-                    : deliver(further);
+                    ? deliverLate(advanced, ChangeRecord.version(end))
+                    : deliver(advanced);
         }
 
         /// Holds the round back until its newest change is `lagMs` old, so that a backlog of older
         /// changes drains at full speed.
-        private CompletableFuture<Next> deliverLate(FeedProgress further, long newest) {
+        private CompletableFuture<Next> deliverLate(FeedProgress advanced, long newest) {
             long ageMs = HybridTime.millis(state.hybridTime()) - HybridTime.millis(newest);
             return new CompletableFuture<FeedProgress>()
                     .completeOnTimeout(
-                            further, Math.clamp(lagMs - ageMs, 0, lagMs), TimeUnit.MILLISECONDS)
+                            advanced, Math.clamp(lagMs - ageMs, 0, lagMs), TimeUnit.MILLISECONDS)
                     .thenComposeAsync(this::deliver, threads);
         }
 
         private boolean change(Bytes key, Bytes value) {
             ChangeRecord record = ChangeRecord.decode(key, value);
-            if (!isBehind && !record.left().isEmpty()) {
+            if (!isBehind && !record.indexChanges().isEmpty()) {
                 isBehind = true;
-                behind(HybridTime.millis(record.version()));
+                setBehindSince(HybridTime.millis(record.version()));
             }
             last = key;
             // Other records belong to partitions split from this one, or to be merged into it.
@@ -457,7 +461,8 @@ final class IndexFeed {
             KeyRange rest =
                     owned == null
                             ? null
-                            : owned.intersection(new KeyRange(reached.walk().orElseThrow(), null));
+                            : owned.intersection(
+                                    new KeyRange(progress.backfillFrom().orElseThrow(), null));
             if (rest != null) {
                 replica.store()
                         .scan(
@@ -467,85 +472,86 @@ final class IndexFeed {
                                 (key, value) -> {
                                     round.add(key, value);
                                     last = key;
-                                    return !round.isFullForWalk();
+                                    return !round.isFullForBackfill();
                                 });
             }
             Optional<Bytes> next =
-                    round.isFullForWalk()
+                    round.isFullForBackfill()
                             ? Optional.of(Space.inner(Objects.requireNonNull(last)).successor())
                             : Optional.empty();
-            return deliver(new FeedProgress(index, reached.changes(), next));
+            return deliver(new FeedProgress(index, progress.changes(), next));
         }
 
-        private void behind(long sinceMs) {
+        private void setBehindSince(long sinceMs) {
             if (part == null) {
                 behindSinceMs = sinceMs;
             } else {
-                slow.behind(part, sinceMs);
+                slow.setBehindSince(part, sinceMs);
             }
         }
 
         private Next caughtUp() {
             if (part != null) {
-                slow.took(part, reached, false);
+                slow.onSuccess(part, progress, false);
             }
             return Next.IDLE;
         }
 
-        private CompletableFuture<Next> deliver(FeedProgress further) {
+        private CompletableFuture<Next> deliver(FeedProgress advanced) {
             // Items that a split moved away may already be gone from the store.
             if (!replica.state().epoch().equals(open.epoch)) {
-                return CompletableFuture.completedFuture(part == null ? Next.AGAIN : failed());
+                return CompletableFuture.completedFuture(part == null ? Next.RETRY : failed());
             }
             List<IndexEntry> puts =
                     round.puts().stream()
-                            .filter(entry -> !SlowParts.isIn(others, entry.key()))
+                            .filter(entry -> !SlowParts.isIn(excluded, entry.key()))
                             .toList();
             return open.delivery
                     .put(puts)
-                    .thenComposeAsync(arrivals -> delete(arrivals, further), threads);
+                    .thenComposeAsync(results -> delete(results, advanced), threads);
         }
 
         /// Publishes progress only after the backfill, since older items may be missing until then,
         /// and only while there are no slow parts, which may lag until they rejoin the rest.
-        private void advanceWatermark(FeedProgress further) {
+        private void advanceWatermark(FeedProgress advanced) {
             if (part == null
-                    && others.isEmpty()
-                    && further.walk().isEmpty()
+                    && excluded.isEmpty()
+                    && advanced.backfillFrom().isEmpty()
                     && replica.state().epoch().equals(open.epoch)) {
-                watermark.reached(open.epoch, complete);
+                watermark.advance(open.epoch, coveredVersion);
             }
         }
 
         /// Sends the deletes, except to partitions that did not accept their puts and must be
         /// retried.
-        private CompletableFuture<Next> delete(List<Arrival> before, FeedProgress further) {
+        private CompletableFuture<Next> delete(
+                List<PartitionResult> before, FeedProgress advanced) {
             recordResponses(before);
-            if (isToBeRepeated(before)) {
-                return CompletableFuture.completedFuture(repeated(before));
+            if (needsRetry(before)) {
+                return CompletableFuture.completedFuture(retry(before));
             }
-            List<KeyRange> troubled = new ArrayList<>(others);
+            List<KeyRange> skipped = new ArrayList<>(excluded);
             before.stream()
-                    .filter(arrival -> arrival.result() != StepResult.TAKEN)
-                    .forEach(arrival -> troubled.add(arrival.keys()));
-            List<Bytes> gone =
+                    .filter(each -> each.result() != StepResult.ACCEPTED)
+                    .forEach(each -> skipped.add(each.keys()));
+            List<Bytes> deletes =
                     round.deletes().stream()
-                            .filter(entry -> !SlowParts.isIn(troubled, entry))
+                            .filter(entry -> !SlowParts.isIn(skipped, entry))
                             .toList();
             return open.delivery
-                    .delete(gone)
+                    .delete(deletes)
                     .thenApplyAsync(
-                            arrivals -> {
-                                recordResponses(arrivals);
-                                List<Arrival> all = new ArrayList<>(before);
-                                all.addAll(arrivals);
-                                return isToBeRepeated(all) ? repeated(all) : after(all, further);
+                            results -> {
+                                recordResponses(results);
+                                List<PartitionResult> all = new ArrayList<>(before);
+                                all.addAll(results);
+                                return needsRetry(all) ? retry(all) : onDelivered(all, advanced);
                             },
                             threads);
         }
 
-        private void recordResponses(List<Arrival> arrivals) {
-            if (arrivals.stream().noneMatch(each -> each.result() == StepResult.TAKEN)) {
+        private void recordResponses(List<PartitionResult> results) {
+            if (results.stream().noneMatch(each -> each.result() == StepResult.ACCEPTED)) {
                 return;
             }
             if (part == null) {
@@ -555,71 +561,74 @@ final class IndexFeed {
             }
         }
 
-        private boolean isToBeRepeated(List<Arrival> arrivals) {
-            StepResult worst = worst(arrivals);
-            return !open.isOf(session)
+        private boolean needsRetry(List<PartitionResult> results) {
+            StepResult worst = worst(results);
+            return !open.isSameAs(session)
                     || worst == StepResult.SUPERSEDED
-                    || (part != null && worst != StepResult.TAKEN)
-                    || (arrivals.stream().anyMatch(each -> each.result() == StepResult.REDIRECTED)
+                    || (part != null && worst != StepResult.ACCEPTED)
+                    || (results.stream().anyMatch(each -> each.result() == StepResult.REDIRECTED)
                             && redirections < REDIRECTIONS_MAX);
         }
 
-        private Next repeated(List<Arrival> arrivals) {
-            if (worst(arrivals) == StepResult.SUPERSEDED && open.isOf(session)) {
+        private Next retry(List<PartitionResult> results) {
+            if (worst(results) == StepResult.SUPERSEDED && open.isSameAs(session)) {
                 session = null;
             }
             if (part != null) {
                 return failed();
             }
             redirections++;
-            return session == null ? Next.BACK_OFF : Next.AGAIN;
+            return session == null ? Next.BACK_OFF : Next.RETRY;
         }
 
         private Next failed() {
-            slow.failed(Objects.requireNonNull(part), nanoTime.getAsLong());
+            slow.onFailure(Objects.requireNonNull(part), nanoTime.getAsLong());
             return Next.BACK_OFF;
         }
 
-        private Next after(List<Arrival> arrivals, FeedProgress further) {
+        private Next onDelivered(List<PartitionResult> results, FeedProgress advanced) {
             redirections = part == null ? 0 : redirections;
             List<KeyRange> late =
-                    arrivals.stream()
+                    results.stream()
                             .filter(each ->
-                                    each.result() != StepResult.TAKEN
+                                    each.result() != StepResult.ACCEPTED
                                             || each.nanos() > RESPONSE_NANOS_MAX)
-                            .map(Arrival::keys)
+                            .map(PartitionResult::keys)
                             .distinct()
                             .toList();
             if (part != null) {
                 if (!late.isEmpty()) {
-                    slow.slowed(part, nanoTime.getAsLong());
+                    slow.markSlow(part, nanoTime.getAsLong());
                 }
-                pressure.took(part.behindSinceMs, records);
-                boolean responded = !arrivals.isEmpty() && late.isEmpty();
-                return slow.took(part, further, responded) ? Next.MORE : Next.IDLE;
+                pressure.onDelivered(part.behindSinceMs, records);
+                boolean responded = !results.isEmpty() && late.isEmpty();
+                return slow.onSuccess(part, advanced, responded) ? Next.CONTINUE : Next.IDLE;
             }
-            boolean isWhole =
+            boolean isWholeIndexSlow =
                     late.stream().anyMatch(keys -> keys.contains(GlobalKey.keyspaceRange(index)));
-            boolean isApart =
-                    !isWhole && slow.add(late, reached, behindSinceMs, nanoTime.getAsLong());
-            if (!isApart && worst(arrivals) != StepResult.TAKEN) {
+            boolean isIsolated =
+                    !isWholeIndexSlow
+                            && slow.add(late, progress, behindSinceMs, nanoTime.getAsLong());
+            if (!isIsolated && worst(results) != StepResult.ACCEPTED) {
                 // Restart the session if partitions have merged with slow ones.
-                session = isWhole ? session : null;
+                session = isWholeIndexSlow ? session : null;
                 return Next.BACK_OFF;
             }
-            session = open.with(further);
+            session = open.with(advanced);
             if (late.isEmpty()) {
-                advanceWatermark(further);
+                advanceWatermark(advanced);
             }
-            pressure.took(behindSinceMs, records);
+            pressure.onDelivered(behindSinceMs, records);
             // Do not pause after a full round of changes, or the feed would never catch up.
-            return records > 0 && hasCapacity() && further.walk().isPresent()
+            return records > 0 && hasCapacity() && advanced.backfillFrom().isPresent()
                     ? Next.YIELD
-                    : Next.MORE;
+                    : Next.CONTINUE;
         }
     }
 
-    private static StepResult worst(List<Arrival> arrivals) {
-        return arrivals.stream().map(Arrival::result).reduce(StepResult.TAKEN, StepResult::and);
+    private static StepResult worst(List<PartitionResult> results) {
+        return results.stream()
+                .map(PartitionResult::result)
+                .reduce(StepResult.ACCEPTED, StepResult::and);
     }
 }

@@ -64,7 +64,7 @@ public final class IndexFeeder implements IndexBarriers {
     private final Map<Id, Task> active = new HashMap<>();
 
     private final Deque<Task> waiting = new ArrayDeque<>();
-    private final Semaphore turnsOfSlowParts = new Semaphore(FAILING_IN_FLIGHT_MAX);
+    private final Semaphore slowTurnPermits = new Semaphore(FAILING_IN_FLIGHT_MAX);
     private final LongSupplier logBytesMax;
     private final Duration lag;
     private volatile boolean logIsFull;
@@ -81,7 +81,7 @@ public final class IndexFeeder implements IndexBarriers {
         private final IndexFeed feed;
         private boolean busy;
         private boolean wokenAgain;
-        private boolean troubled;
+        private boolean failing;
         private int failures;
         private long notBeforeNanos;
 
@@ -149,12 +149,12 @@ public final class IndexFeeder implements IndexBarriers {
         long now = nanoTime.getAsLong();
         long last = measuredNanos.get();
         if (now - last >= MEASURED_EVERY_NANOS && measuredNanos.compareAndSet(last, now)) {
-            long most = logBytesMax.getAsLong();
+            long quota = logBytesMax.getAsLong();
             // The first size is an upper bound that visits no table.
             logIsFull =
-                    most > 0
-                            && bytes(_ -> List.of(Space.CHANGE.all())) > most
-                            && bytes(IndexFeeds::unconsumed) > most;
+                    quota > 0
+                            && bytes(_ -> List.of(Space.CHANGE.all())) > quota
+                            && bytes(IndexFeeds::unconsumed) > quota;
         }
         return logIsFull;
     }
@@ -224,7 +224,7 @@ public final class IndexFeeder implements IndexBarriers {
                         index,
                         partitions,
                         threads,
-                        turnsOfSlowParts,
+                        slowTurnPermits,
                         nanoTime,
                         this::logIsFull,
                         lag.toMillis());
@@ -268,7 +268,7 @@ public final class IndexFeeder implements IndexBarriers {
     private synchronized void start() {
         for (Task task = next(); task != null; task = next()) {
             inFlight++;
-            failingInFlight += task.troubled ? 1 : 0;
+            failingInFlight += task.failing ? 1 : 0;
             task.wokenAgain = false;
             takeTurn(task);
         }
@@ -291,11 +291,11 @@ public final class IndexFeeder implements IndexBarriers {
         if (inFlight >= TURNS_IN_FLIGHT_MAX) {
             return null;
         }
-        for (Iterator<Task> line = waiting.iterator(); line.hasNext(); ) {
-            Task task = line.next();
-            task.troubled = task.failures > 0;
-            if (!task.troubled || failingInFlight < FAILING_IN_FLIGHT_MAX) {
-                line.remove();
+        for (Iterator<Task> queue = waiting.iterator(); queue.hasNext(); ) {
+            Task task = queue.next();
+            task.failing = task.failures > 0;
+            if (!task.failing || failingInFlight < FAILING_IN_FLIGHT_MAX) {
+                queue.remove();
                 return task;
             }
         }
@@ -304,7 +304,7 @@ public final class IndexFeeder implements IndexBarriers {
 
     private synchronized void ended(Task task, Next next) {
         inFlight--;
-        failingInFlight -= task.troubled ? 1 : 0;
+        failingInFlight -= task.failing ? 1 : 0;
         task.busy = false;
         if (isRemoved(task.feed.replica())) {
             remove(task);
@@ -315,11 +315,11 @@ public final class IndexFeeder implements IndexBarriers {
     }
 
     private void schedule(Task task, Next next, long now) {
-        if (next != Next.AGAIN && next != Next.BACK_OFF) {
+        if (next != Next.RETRY && next != Next.BACK_OFF) {
             task.failures = 0;
         }
         switch (next) {
-            case MORE, AGAIN -> enqueue(task);
+            case CONTINUE, RETRY -> enqueue(task);
             case YIELD -> {
                 long round = now - task.feed.roundBegunNanos();
                 pause(task, now + replicas.pacer().pauseNanos(Priority.NORMAL, round));

@@ -18,7 +18,7 @@ public interface IndexPartitions {
 
     /// The result of a step, in increasing order of precedence.
     enum StepResult {
-        TAKEN,
+        ACCEPTED,
         /// Rejected with a hint where to retry.
         REDIRECTED,
         /// Rejected, or the outcome is unknown.

@@ -12,7 +12,7 @@ final class IndexPressure {
     static final long LAG_MS_MAX = 10_000;
 
     /// A shorter lag is no reason to measure the change log, which can visit every table.
-    private static final long SILENT_MS_MIN = 1_000;
+    private static final long UNRESPONSIVE_MS_MIN = 1_000;
 
     /// The maximum write credit: the changes that one turn can deliver.
     private static final long HEADROOM_MAX = 4_000;
@@ -34,18 +34,19 @@ final class IndexPressure {
     /// is none.
     ///
     /// @param responsive for parts with responsive partitions
-    /// @param silent for the other parts
-    record Lag(long responsive, long silent) {}
+    /// @param unresponsive for the other parts
+    record Lag(long responsive, long unresponsive) {}
 
     /// @param nowMs the time on the clock that timestamps changes
     /// @param logIsFull whether the change log has reached its disk quota
-    void update(String name, Lag behind, long nowMs, BooleanSupplier logIsFull) {
-        boolean isSlow = behind.responsive > 0 && nowMs - behind.responsive > LAG_MS_MAX;
-        boolean isSilent = behind.silent > 0 && nowMs - behind.silent > SILENT_MS_MIN;
+    void update(String name, Lag lag, long nowMs, BooleanSupplier logIsFull) {
+        boolean isSlow = lag.responsive > 0 && nowMs - lag.responsive > LAG_MS_MAX;
+        boolean isUnresponsive =
+                lag.unresponsive > 0 && nowMs - lag.unresponsive > UNRESPONSIVE_MS_MIN;
         long since =
                 isSlow
-                        ? behind.responsive
-                        : isSilent && logIsFull.getAsBoolean() ? behind.silent : 0;
+                        ? lag.responsive
+                        : isUnresponsive && logIsFull.getAsBoolean() ? lag.unresponsive : 0;
         if (since == 0) {
             backlogs.clear(index);
             slowestMs = 0;
@@ -61,7 +62,7 @@ final class IndexPressure {
     /// that it catches up.
     ///
     /// @param sinceMs the time of the part's oldest pending change
-    void took(long sinceMs, int changes) {
+    void onDelivered(long sinceMs, int changes) {
         if (sinceMs > 0 && sinceMs <= slowestMs) {
             long more = Math.max(1, changes * LAG_MS_MAX / Math.max(LAG_MS_MAX, lagMs));
             headroom.updateAndGet(left -> Math.min(HEADROOM_MAX, left + more));

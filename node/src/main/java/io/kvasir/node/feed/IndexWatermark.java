@@ -17,12 +17,12 @@ final class IndexWatermark {
     private @Nullable Epoch epoch;
     private long version;
 
-    private record Waiter(Epoch epoch, long version, CompletableFuture<Boolean> notified) {}
+    private record Waiter(Epoch epoch, long version, CompletableFuture<Boolean> future) {}
 
     /// Records that the index reflects all of the partition's changes in this epoch up to a
     /// version. Progress from other epochs is discarded, because a merge may have added changes.
-    void reached(Epoch now, long reached) {
-        report(
+    void advance(Epoch now, long reached) {
+        completeWaiters(
                 () -> {
                     version = now.equals(epoch) ? Math.max(version, reached) : reached;
                     epoch = now;
@@ -32,42 +32,42 @@ final class IndexWatermark {
 
     /// Completes all waiters, because this replica no longer feeds the index.
     void end() {
-        report(() -> {}, _ -> true);
+        completeWaiters(() -> {}, _ -> true);
     }
 
-    private void report(Runnable change, Predicate<Waiter> isOver) {
-        List<Waiter> over = new ArrayList<>(0);
+    private void completeWaiters(Runnable change, Predicate<Waiter> isDone) {
+        List<Waiter> done = new ArrayList<>(0);
         List<Boolean> reached = new ArrayList<>(0);
         synchronized (this) {
             change.run();
             for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
                 Waiter waiter = each.next();
-                if (isOver.test(waiter)) {
+                if (isDone.test(waiter)) {
                     each.remove();
-                    over.add(waiter);
+                    done.add(waiter);
                     reached.add(hasReached(waiter.epoch, waiter.version));
                 }
             }
         }
-        for (int i = 0; i < over.size(); i++) {
-            over.get(i).notified.complete(reached.get(i));
+        for (int i = 0; i < done.size(); i++) {
+            done.get(i).future.complete(reached.get(i));
         }
     }
 
-    private boolean hasReached(Epoch requested, long least) {
-        return requested.equals(epoch) && version >= least;
+    private boolean hasReached(Epoch requested, long versionMin) {
+        return requested.equals(epoch) && version >= versionMin;
     }
 
     /// @return whether the index reflects the changes; completes on a feed thread, so dependent
     ///   work must run elsewhere
-    synchronized CompletableFuture<Boolean> reaches(Epoch requested, long least) {
-        if (hasReached(requested, least)) {
+    synchronized CompletableFuture<Boolean> reaches(Epoch requested, long versionMin) {
+        if (hasReached(requested, versionMin)) {
             return CompletableFuture.completedFuture(true);
         }
-        Waiter waiter = new Waiter(requested, least, new CompletableFuture<>());
+        Waiter waiter = new Waiter(requested, versionMin, new CompletableFuture<>());
         waiters.add(waiter);
-        var _ = waiter.notified.thenRun(() -> remove(waiter));
-        return waiter.notified;
+        var _ = waiter.future.thenRun(() -> remove(waiter));
+        return waiter.future;
     }
 
     private synchronized void remove(Waiter waiter) {

@@ -47,7 +47,9 @@ public final class RoutedIndexPartitions implements IndexPartitions, AutoCloseab
                 .thenApply(outcome ->
                         switch (outcome) {
                             case Outcome.Responded(var response) ->
-                                    response.getTaken() ? StepResult.TAKEN : StepResult.SUPERSEDED;
+                                    response.getTaken()
+                                            ? StepResult.ACCEPTED
+                                            : StepResult.SUPERSEDED;
                             case Outcome.Rejected(boolean redirected) ->
                                     redirected ? StepResult.REDIRECTED : StepResult.FAILED;
                         });

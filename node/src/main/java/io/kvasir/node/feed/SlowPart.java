@@ -7,10 +7,10 @@ import io.kvasir.node.partition.FeedProgress;
 /// `SlowParts`.
 final class SlowPart {
     final KeyRange keys;
-    FeedProgress reached;
+    FeedProgress progress;
 
     /// The progress of the rest of the index when this part's last turn began.
-    FeedProgress goal;
+    FeedProgress target;
 
     boolean busy;
 
@@ -22,18 +22,18 @@ final class SlowPart {
 
     int failures;
     long respondedNanos;
-    long troubledNanos;
+    long lastSlowNanos;
     long notBeforeNanos;
     long behindSinceMs;
 
-    /// @param reached the confirmed progress
-    SlowPart(KeyRange keys, FeedProgress reached, long behindSinceMs, long nowNanos) {
+    /// @param progress the confirmed progress
+    SlowPart(KeyRange keys, FeedProgress progress, long behindSinceMs, long nowNanos) {
         this.keys = keys;
-        this.reached = reached;
-        this.goal = reached;
+        this.progress = progress;
+        this.target = progress;
         this.behindSinceMs = behindSinceMs;
-        this.respondedNanos = nowNanos - SlowParts.RESPONSES_NANOS_MAX;
-        this.troubledNanos = nowNanos;
+        this.respondedNanos = nowNanos - SlowParts.RESPONSIVE_WINDOW_NANOS;
+        this.lastSlowNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
     }
 }

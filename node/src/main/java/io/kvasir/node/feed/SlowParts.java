@@ -18,9 +18,9 @@ final class SlowParts {
 
     /// A part with nothing to send cannot prove that it has recovered, so it rejoins after this
     /// time.
-    private static final long TROUBLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long REJOIN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    static final long RESPONSES_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+    static final long RESPONSIVE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final List<SlowPart> parts = new ArrayList<>();
 
@@ -37,10 +37,10 @@ final class SlowParts {
     }
 
     /// @param keys the ranges of partitions that are not yet in this set
-    /// @param reached the confirmed progress
+    /// @param progress the confirmed progress
     /// @return false, changing nothing, if there are too many parts or partitions have since merged
     synchronized boolean add(
-            List<KeyRange> keys, FeedProgress reached, long behindSinceMs, long nowNanos) {
+            List<KeyRange> keys, FeedProgress progress, long behindSinceMs, long nowNanos) {
         List<KeyRange> all = new ArrayList<>(keys());
         for (KeyRange more : keys) {
             if (all.size() >= PARTS_MAX || all.stream().anyMatch(more::overlaps)) {
@@ -48,7 +48,7 @@ final class SlowParts {
             }
             all.add(more);
         }
-        keys.forEach(more -> parts.add(new SlowPart(more, reached, behindSinceMs, nowNanos)));
+        keys.forEach(more -> parts.add(new SlowPart(more, progress, behindSinceMs, nowNanos)));
         return true;
     }
 
@@ -56,22 +56,25 @@ final class SlowParts {
     ///
     /// @param rest the progress of the rest of the index
     /// @return the combined progress to resume from, which repeats a little work
-    synchronized FeedProgress joined(FeedProgress rest, long nowNanos) {
+    synchronized FeedProgress removeCaughtUp(FeedProgress rest, long nowNanos) {
         FeedProgress all = rest;
         for (SlowPart part : List.copyOf(parts)) {
-            boolean isTroubled =
-                    !part.responsive && nowNanos - part.troubledNanos < TROUBLED_NANOS_MAX;
-            if (!part.busy && part.failures == 0 && !isTroubled && part.reached.covers(part.goal)) {
+            boolean wasRecentlySlow =
+                    !part.responsive && nowNanos - part.lastSlowNanos < REJOIN_AFTER_NANOS;
+            if (!part.busy
+                    && part.failures == 0
+                    && !wasRecentlySlow
+                    && part.progress.covers(part.target)) {
                 parts.remove(part);
-                all = all.least(part.reached);
+                all = all.least(part.progress);
             }
         }
         return all;
     }
 
     /// The progress that the whole index has reached.
-    synchronized FeedProgress reached(FeedProgress rest) {
-        return parts.stream().map(part -> part.reached).reduce(rest, FeedProgress::least);
+    synchronized FeedProgress progress(FeedProgress rest) {
+        return parts.stream().map(part -> part.progress).reduce(rest, FeedProgress::least);
     }
 
     /// The time of the oldest change missing from one of the parts, in milliseconds; 0 if there is
@@ -86,9 +89,9 @@ final class SlowParts {
     }
 
     /// Whether a response at that time makes a partition count as responsive. The window is shorter
-    /// than the backpressure lag, so a partition that just went silent throttles no writes.
+    /// than the backpressure lag, so a partition that just became unresponsive throttles no writes.
     static boolean isRecent(long respondedNanos, long nowNanos) {
-        return nowNanos - respondedNanos < RESPONSES_NANOS_MAX;
+        return nowNanos - respondedNanos < RESPONSIVE_WINDOW_NANOS;
     }
 
     synchronized void onResponse(SlowPart part, long nowNanos) {
@@ -115,32 +118,32 @@ final class SlowParts {
             return false;
         }
         part.busy = true;
-        part.goal = rest;
-        part.backfills = part.reached.walk().isPresent() && !part.backfills;
+        part.target = rest;
+        part.backfills = part.progress.backfillFrom().isPresent() && !part.backfills;
         return true;
     }
 
-    synchronized void behind(SlowPart part, long sinceMs) {
+    synchronized void setBehindSince(SlowPart part, long sinceMs) {
         part.behindSinceMs = sinceMs;
     }
 
     /// @param responded whether the partition accepted a step promptly
     /// @return whether another turn is needed immediately
-    synchronized boolean took(SlowPart part, FeedProgress further, boolean responded) {
+    synchronized boolean onSuccess(SlowPart part, FeedProgress advanced, boolean responded) {
         part.busy = false;
         part.failures = 0;
-        part.reached = further;
+        part.progress = advanced;
         part.responsive |= responded;
-        return !further.covers(part.goal);
+        return !advanced.covers(part.target);
     }
 
-    synchronized void slowed(SlowPart part, long nowNanos) {
+    synchronized void markSlow(SlowPart part, long nowNanos) {
         part.responsive = false;
-        part.troubledNanos = nowNanos;
+        part.lastSlowNanos = nowNanos;
     }
 
-    synchronized void failed(SlowPart part, long nowNanos) {
-        slowed(part, nowNanos);
+    synchronized void onFailure(SlowPart part, long nowNanos) {
+        markSlow(part, nowNanos);
         part.busy = false;
         int doublings = Math.min(part.failures++, PAUSE_DOUBLINGS_MAX);
         part.notBeforeNanos = nowNanos + (PAUSE_NANOS_MIN << doublings);

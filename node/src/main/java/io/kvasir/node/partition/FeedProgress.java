@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /// @param index the index's keyspace
 /// @param changes the position of the first change record not yet applied, as in
 ///   `ChangeRecord.position`
-/// @param walk the global key at which the backfill resumes; empty if it is complete
-public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> walk) {
+/// @param backfillFrom the global key at which the backfill resumes; empty if it is complete
+public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> backfillFrom) {
     /// Returns the progress of a new index.
     public static FeedProgress none(KeyspaceId index) {
         return new FeedProgress(index, Bytes.EMPTY, Optional.of(Bytes.EMPTY));
@@ -28,18 +28,20 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> walk
     ///
     /// @param from the first key of the right partition
     public static FeedProgress merged(FeedProgress left, FeedProgress right, Bytes from) {
-        Optional<Bytes> rightWalk = right.walk.map(next -> next.compareTo(from) < 0 ? from : next);
+        Optional<Bytes> rightFrom =
+                right.backfillFrom.map(next -> next.compareTo(from) < 0 ? from : next);
         return new FeedProgress(
                 left.index,
                 left.changes.compareTo(right.changes) < 0 ? left.changes : right.changes,
-                left.walk.or(() -> rightWalk));
+                left.backfillFrom.or(() -> rightFrom));
     }
 
     /// Returns the progress of the whole index when part of it is at this progress and the rest at
     /// `other`.
     public FeedProgress least(FeedProgress other) {
         Optional<Bytes> next =
-                Stream.concat(walk.stream(), other.walk.stream()).min(Comparator.naturalOrder());
+                Stream.concat(backfillFrom.stream(), other.backfillFrom.stream())
+                        .min(Comparator.naturalOrder());
         return new FeedProgress(
                 index, changes.compareTo(other.changes) < 0 ? changes : other.changes, next);
     }
@@ -47,8 +49,9 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> walk
     /// Estimates the share, 0 to 1, of the partition's items that the backfill has covered.
     ///
     /// @param bytes estimates the size of a range of global keys
-    public double shareWalked(KeyRange owned, ToLongFunction<KeyRange> bytes) {
-        return walk.map(next ->
+    public double shareBackfilled(KeyRange owned, ToLongFunction<KeyRange> bytes) {
+        return backfillFrom
+                .map(next ->
                         next.compareTo(owned.start()) <= 0
                                 ? 0
                                 : 1 - KeyRanges.shareBehind(owned, next, bytes))
@@ -65,8 +68,8 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> walk
                 io.kvasir.proto.internal.v1.FeedProgress.newBuilder()
                         .setIndex(index.value())
                         .setChanges(ItemCodec.toWire(changes))
-                        .setWalked(walk.isEmpty());
-        walk.ifPresent(next -> wire.setWalkNext(ItemCodec.toWire(next)));
+                        .setWalked(backfillFrom.isEmpty());
+        backfillFrom.ifPresent(next -> wire.setWalkNext(ItemCodec.toWire(next)));
         return wire.build();
     }
 

@@ -122,7 +122,7 @@ public record TableRules(
     public boolean isSettled() {
         return (ttl.isEmpty() || ttl.get().walk().isEmpty())
                 && !lacksPointers()
-                && feeds.stream().allMatch(feed -> feed.walk().isEmpty());
+                && feeds.stream().allMatch(feed -> feed.backfillFrom().isEmpty());
     }
 
     /// Returns the global indexes that are being maintained.

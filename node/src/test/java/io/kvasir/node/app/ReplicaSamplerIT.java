@@ -54,7 +54,7 @@ class ReplicaSamplerIT {
     private static final int TABLES = 2_000;
 
     private volatile CompletableFuture<StepResult> indexResponse =
-            CompletableFuture.completedFuture(StepResult.TAKEN);
+            CompletableFuture.completedFuture(StepResult.ACCEPTED);
     private Replica replica;
     private ReplicaSampler sampler;
     private ReplicaSample last = ReplicaSample.NONE;
@@ -154,7 +154,7 @@ class ReplicaSamplerIT {
             nodes.write(PARTITION, write.build());
             awaitDelta(report -> report.getIndexLagsCount() == 1);
 
-            indexResponse.complete(StepResult.TAKEN);
+            indexResponse.complete(StepResult.ACCEPTED);
             awaitDelta(report -> report.getIndexLagsCount() == 0);
         }
     }

@@ -8,7 +8,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.feed.Delivery.Arrival;
+import io.kvasir.node.feed.Delivery.PartitionResult;
 import io.kvasir.node.feed.IndexPartitions.StepResult;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.command.FeedStep;
@@ -55,9 +55,9 @@ class DeliveryTest {
                         new FeedSession(KeyRange.ALL, 1),
                         () -> 0);
 
-        List<Arrival> arrivals = delivery.delete(List.of(FIRST, SECOND)).join();
+        List<PartitionResult> results = delivery.delete(List.of(FIRST, SECOND)).join();
 
-        arrivals.forEach(arrival -> unaccounted.removeIf(arrival.keys()::contains));
+        results.forEach(each -> unaccounted.removeIf(each.keys()::contains));
         assertThat(unaccounted).isEmpty();
     }
 }

@@ -16,26 +16,26 @@ class IndexWatermarkTest {
     void completesWaiterOnceIndexReachesVersion() {
         CompletableFuture<Boolean> near = watermark.reaches(EPOCH, 5);
         CompletableFuture<Boolean> far = watermark.reaches(EPOCH, 9);
-        watermark.reached(EPOCH, 4);
+        watermark.advance(EPOCH, 4);
         assertThat(near).isNotDone();
 
-        watermark.reached(EPOCH, 5);
+        watermark.advance(EPOCH, 5);
 
         assertThat(near.join()).isTrue();
         assertThat(far).isNotDone();
-        watermark.reached(EPOCH, 12);
+        watermark.advance(EPOCH, 12);
         assertThat(far.join()).isTrue();
         assertThat(watermark.reaches(EPOCH, 12).join()).isTrue();
     }
 
     @Test
     void ignoresProgressOfOtherEpoch() {
-        watermark.reached(EPOCH, 12);
+        watermark.advance(EPOCH, 12);
         CompletableFuture<Boolean> merged = watermark.reaches(NEXT, 7);
         CompletableFuture<Boolean> before = watermark.reaches(EPOCH, 20);
         assertThat(merged).isNotDone();
 
-        watermark.reached(NEXT, 7);
+        watermark.advance(NEXT, 7);
 
         assertThat(merged.join()).isTrue();
         assertThat(before.join()).isFalse();

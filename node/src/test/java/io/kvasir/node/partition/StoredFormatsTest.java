@@ -98,7 +98,7 @@ class StoredFormatsTest {
                 new ChangeRecord(
                         KEY,
                         0x0102030405060708L,
-                        List.of(new ChangeRecord.Left(new KeyspaceId(0x40000001), KEY)));
+                        List.of(new ChangeRecord.IndexChange(new KeyspaceId(0x40000001), KEY)));
         assertPut(
                 record.mutation(),
                 "30800000010102030405060708aabbcc",
@@ -115,7 +115,7 @@ class StoredFormatsTest {
                 new ChangeRecord(
                         KEY,
                         0x0102030405060708L,
-                        List.of(new ChangeRecord.Left(new KeyspaceId(0x40000001), KEY)),
+                        List.of(new ChangeRecord.IndexChange(new KeyspaceId(0x40000001), KEY)),
                         Optional.of(
                                 new StreamedChange(
                                         7,

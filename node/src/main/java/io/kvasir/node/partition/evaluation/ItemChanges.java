@@ -115,13 +115,16 @@ public final class ItemChanges {
         boolean needsOld = compares || expired || log.orElseThrow().getOldImages();
         StoredItem oldItem = needsOld ? stored(key, view.apply(key)) : null;
         StoredItem newItem = stored(key, after);
-        List<ChangeRecord.Left> left = left(rules, globalKey, oldItem, newItem);
+        List<ChangeRecord.IndexChange> indexChanges =
+                indexChanges(rules, globalKey, oldItem, newItem);
         Optional<StreamedChange> streamed =
                 stream.filter(_ -> !isSame(oldItem, newItem))
                         .map(rule -> streamed(rules, rule, oldItem, newItem));
         Optional<LoggedChange> logged = log.map(rule -> logged(rule, oldItem, newItem, deletedAt));
-        if (!left.isEmpty() || streamed.isPresent() || logged.isPresent()) {
-            into.add(new ChangeRecord(globalKey, version, left, streamed, logged).mutation());
+        if (!indexChanges.isEmpty() || streamed.isPresent() || logged.isPresent()) {
+            into.add(
+                    new ChangeRecord(globalKey, version, indexChanges, streamed, logged)
+                            .mutation());
         }
         if (newItem == null && rules.bulk().region().isPresent()) {
             into.add(Tombstones.put(globalKey, deletion(oldItem, deletedAt), version));
@@ -165,12 +168,12 @@ public final class ItemChanges {
     }
 
     /// Returns one element for each global index that the change affects.
-    private static List<ChangeRecord.Left> left(
+    private static List<ChangeRecord.IndexChange> indexChanges(
             TableRules rules,
             Bytes globalKey,
             @Nullable StoredItem oldItem,
             @Nullable StoredItem newItem) {
-        List<ChangeRecord.Left> left = new ArrayList<>();
+        List<ChangeRecord.IndexChange> indexChanges = new ArrayList<>();
         for (Index index : rules.globalIndexes()) {
             if (oldItem != null
                     && newItem != null
@@ -181,10 +184,10 @@ public final class ItemChanges {
             Optional<Bytes> present = entry(index, globalKey, newItem);
             if (old.isPresent() || present.isPresent()) {
                 Bytes gone = old.equals(present) ? Bytes.EMPTY : old.orElse(Bytes.EMPTY);
-                left.add(new ChangeRecord.Left(index.keyspace(), gone));
+                indexChanges.add(new ChangeRecord.IndexChange(index.keyspace(), gone));
             }
         }
-        return left;
+        return indexChanges;
     }
 
     private static Optional<Bytes> entry(Index index, Bytes globalKey, @Nullable StoredItem item) {

@@ -23,13 +23,13 @@ public final class FeedRound {
 
     /// Backfill rounds are this many times smaller, because writes queue behind a round's log
     /// entries.
-    private static final int WALK_DIVISOR = 8;
+    private static final int BACKFILL_DIVISOR = 8;
 
     private final TableRules rules;
     private final Index index;
     private final Function<Bytes, @Nullable Bytes> store;
-    private final SequencedMap<Bytes, Optional<IndexEntry>> present = new LinkedHashMap<>();
-    private final SequencedSet<Bytes> left = new LinkedHashSet<>();
+    private final SequencedMap<Bytes, Optional<IndexEntry>> currentEntries = new LinkedHashMap<>();
+    private final SequencedSet<Bytes> formerEntries = new LinkedHashSet<>();
     private long bytes;
 
     /// @param rules the rules of the items' table
@@ -42,13 +42,13 @@ public final class FeedRound {
 
     /// Adds a changed item.
     public void add(ChangeRecord record) {
-        for (ChangeRecord.Left each : record.left()) {
+        for (ChangeRecord.IndexChange each : record.indexChanges()) {
             if (each.index().equals(index.keyspace())) {
-                if (!each.entry().isEmpty()) {
-                    left.add(each.entry());
+                if (!each.formerEntry().isEmpty()) {
+                    formerEntries.add(each.formerEntry());
                 }
                 Bytes key = Space.ITEM.key(record.globalKey());
-                if (!present.containsKey(record.globalKey())) {
+                if (!currentEntries.containsKey(record.globalKey())) {
                     add(record.globalKey(), key, store.apply(key));
                 }
             }
@@ -68,29 +68,30 @@ public final class FeedRound {
                         ? Optional.empty()
                         : IndexEntry.of(rules, index, globalKey, StoredItem.decode(key, stored));
         bytes += entry.map(IndexEntry::bytes).orElse(0L);
-        present.put(globalKey, entry);
+        currentEntries.put(globalKey, entry);
     }
 
     /// Whether further items must go into the next round.
     public boolean isFull() {
-        return present.size() >= ITEMS_MAX || bytes >= BYTES_MAX;
+        return currentEntries.size() >= ITEMS_MAX || bytes >= BYTES_MAX;
     }
 
     /// Like `isFull`, for a backfill round.
-    public boolean isFullForWalk() {
-        return present.size() >= ITEMS_MAX / WALK_DIVISOR || bytes >= BYTES_MAX / WALK_DIVISOR;
+    public boolean isFullForBackfill() {
+        return currentEntries.size() >= ITEMS_MAX / BACKFILL_DIVISOR
+                || bytes >= BYTES_MAX / BACKFILL_DIVISOR;
     }
 
     /// Returns the index entries to write.
     public List<IndexEntry> puts() {
-        return present.values().stream().flatMap(Optional::stream).toList();
+        return currentEntries.values().stream().flatMap(Optional::stream).toList();
     }
 
     /// Returns the global keys of the index entries to delete. Send them after the puts have been
     /// applied: an item may briefly appear twice, but must never be missing.
     public List<Bytes> deletes() {
-        SequencedSet<Bytes> gone = new LinkedHashSet<>(left);
-        puts().forEach(entry -> gone.remove(entry.key()));
-        return List.copyOf(gone);
+        SequencedSet<Bytes> deletes = new LinkedHashSet<>(formerEntries);
+        puts().forEach(entry -> deletes.remove(entry.key()));
+        return List.copyOf(deletes);
     }
 }

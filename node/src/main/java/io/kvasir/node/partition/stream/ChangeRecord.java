@@ -22,13 +22,13 @@ import java.util.Optional;
 ///
 /// @param version hybrid time of the change; an item written by a transaction may have an earlier
 ///   version
-/// @param left one element for each index that the change affects
+/// @param indexChanges one element for each index that the change affects
 /// @param streamed the stream's part of the record; empty if no stream was enabled
 /// @param logged the change log's part of the record; empty if the table had no log rule
 public record ChangeRecord(
         Bytes globalKey,
         long version,
-        List<Left> left,
+        List<IndexChange> indexChanges,
         Optional<StreamedChange> streamed,
         Optional<LoggedChange> logged) {
     /// The format without stream data.
@@ -46,22 +46,26 @@ public record ChangeRecord(
     private static final int REST_AT = POSITION_AT + Long.BYTES;
     private static final int BYTES_EXPECTED = 128;
 
-    /// @param entry global key of the item's former index entry; empty if it had none or keeps it
-    public record Left(KeyspaceId index, Bytes entry) {}
+    /// @param formerEntry global key of the item's former index entry; empty if it had none or
+    ///   keeps it
+    public record IndexChange(KeyspaceId index, Bytes formerEntry) {}
 
     public ChangeRecord {
-        left = List.copyOf(left);
+        indexChanges = List.copyOf(indexChanges);
     }
 
     /// Creates a record for a table without a log rule.
     public ChangeRecord(
-            Bytes globalKey, long version, List<Left> left, Optional<StreamedChange> streamed) {
-        this(globalKey, version, left, streamed, Optional.empty());
+            Bytes globalKey,
+            long version,
+            List<IndexChange> indexChanges,
+            Optional<StreamedChange> streamed) {
+        this(globalKey, version, indexChanges, streamed, Optional.empty());
     }
 
     /// Creates a record for a table without a stream or a log rule.
-    public ChangeRecord(Bytes globalKey, long version, List<Left> left) {
-        this(globalKey, version, left, Optional.empty());
+    public ChangeRecord(Bytes globalKey, long version, List<IndexChange> indexChanges) {
+        this(globalKey, version, indexChanges, Optional.empty());
     }
 
     private Bytes key() {
@@ -85,12 +89,13 @@ public record ChangeRecord(
                         + logged.map(LoggedChange::bytes).orElse(0);
         ByteWriter value = new ByteWriter(expected).skip(Checksum.BYTES);
         if (logged.isPresent() || streamed.isPresent()) {
-            value.octet(logged.isPresent() ? LOG_FORMAT : STREAM_FORMAT).varint(left.size());
+            value.octet(logged.isPresent() ? LOG_FORMAT : STREAM_FORMAT)
+                    .varint(indexChanges.size());
         } else {
             value.octet(FIRST_FORMAT);
         }
-        for (Left each : left) {
-            value.varint(Integer.toUnsignedLong(each.index.value())).bytes(each.entry);
+        for (IndexChange each : indexChanges) {
+            value.varint(Integer.toUnsignedLong(each.index.value())).bytes(each.formerEntry);
         }
         if (logged.isPresent()) {
             value.octet(
@@ -119,23 +124,25 @@ public record ChangeRecord(
                             + format);
         }
         int count = format == FIRST_FORMAT ? Integer.MAX_VALUE : reader.varint32();
-        List<Left> left = new ArrayList<>();
-        while (!reader.isAtEnd() && left.size() < count) {
-            left.add(new Left(new KeyspaceId((int) reader.varint()), reader.bytes()));
+        List<IndexChange> indexChanges = new ArrayList<>();
+        while (!reader.isAtEnd() && indexChanges.size() < count) {
+            indexChanges.add(
+                    new IndexChange(new KeyspaceId((int) reader.varint()), reader.bytes()));
         }
         if (format == LOG_FORMAT) {
-            return decodeLogged(key, left, reader);
+            return decodeLogged(key, indexChanges, reader);
         }
         return new ChangeRecord(
                 globalKey(key),
                 version(key),
-                left,
+                indexChanges,
                 format == FIRST_FORMAT
                         ? Optional.empty()
                         : Optional.of(StreamedChange.read(reader)));
     }
 
-    private static ChangeRecord decodeLogged(Bytes key, List<Left> left, ByteReader reader) {
+    private static ChangeRecord decodeLogged(
+            Bytes key, List<IndexChange> indexChanges, ByteReader reader) {
         int stream = reader.octet();
         Optional<StreamedChange> streamed =
                 stream == NOT_STREAMED
@@ -145,7 +152,8 @@ public record ChangeRecord(
         if (stream == STREAMED_WITH_NEW_IMAGE) {
             streamed = streamed.map(change -> change.withNewImage(logged.state().attributes()));
         }
-        return new ChangeRecord(globalKey(key), version(key), left, streamed, Optional.of(logged));
+        return new ChangeRecord(
+                globalKey(key), version(key), indexChanges, streamed, Optional.of(logged));
     }
 
     /// Extracts the change's version from a store key.

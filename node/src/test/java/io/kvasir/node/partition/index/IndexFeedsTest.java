@@ -87,11 +87,12 @@ class IndexFeedsTest {
         ToLongFunction<KeyRange> bytes = range -> range.start().equals(A) ? 25 : 100;
         FeedProgress going = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.of(A));
         FeedProgress done = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.empty());
-        assertThat(FeedProgress.none(INDEX.keyspace()).shareWalked(KeyRange.ALL, bytes)).isZero();
-        assertThat(going.shareWalked(KeyRange.ALL, bytes)).isEqualTo(0.75);
-        assertThat(going.shareWalked(LOW, bytes)).isOne();
-        assertThat(going.shareWalked(HIGH, bytes)).isZero();
-        assertThat(done.shareWalked(KeyRange.ALL, bytes)).isOne();
+        assertThat(FeedProgress.none(INDEX.keyspace()).shareBackfilled(KeyRange.ALL, bytes))
+                .isZero();
+        assertThat(going.shareBackfilled(KeyRange.ALL, bytes)).isEqualTo(0.75);
+        assertThat(going.shareBackfilled(LOW, bytes)).isOne();
+        assertThat(going.shareBackfilled(HIGH, bytes)).isZero();
+        assertThat(done.shareBackfilled(KeyRange.ALL, bytes)).isOne();
     }
 
     /// @return the change records that the write produces
@@ -123,21 +124,21 @@ class IndexFeedsTest {
         return write(new Mutation.Put(key, stored.encode(key)));
     }
 
-    private static List<ChangeRecord.Left> left(Bytes entry) {
-        return List.of(new ChangeRecord.Left(INDEX.keyspace(), entry));
+    private static List<ChangeRecord.IndexChange> indexChanges(Bytes entry) {
+        return List.of(new ChangeRecord.IndexChange(INDEX.keyspace(), entry));
     }
 
     @Test
     void recordsOnlyProjectedChangesWithFormerIndexEntry() {
         assertThat(put(item("red", "1", "x")))
-                .containsExactly(new ChangeRecord(A, 101, left(Bytes.EMPTY)));
+                .containsExactly(new ChangeRecord(A, 101, indexChanges(Bytes.EMPTY)));
         assertThat(put(item("red", "1", "y"))).isEmpty();
         assertThat(put(item("red", "2", "y")))
-                .containsExactly(new ChangeRecord(A, 103, left(Bytes.EMPTY)));
+                .containsExactly(new ChangeRecord(A, 103, indexChanges(Bytes.EMPTY)));
         assertThat(put(item("blue", "2", "y")))
-                .containsExactly(new ChangeRecord(A, 104, left(entry("red"))));
+                .containsExactly(new ChangeRecord(A, 104, indexChanges(entry("red"))));
         assertThat(write(new Mutation.Delete(Space.ITEM.key(A))))
-                .containsExactly(new ChangeRecord(A, 105, left(entry("blue"))));
+                .containsExactly(new ChangeRecord(A, 105, indexChanges(entry("blue"))));
     }
 
     @Test
