@@ -81,6 +81,12 @@ public final class EphemeralCluster implements AutoCloseable {
             return this;
         }
 
+        /// Lets a web console with [#consoleData] also change and delete tables.
+        public Builder consoleTableChanges() {
+            controlPlane.put("console-table-changes", "true");
+            return this;
+        }
+
         /// Throttles requests above a table's provisioned capacity or on-demand maximum.
         public Builder enforceCapacity() {
             controlPlane.put("enforce-capacity", "all");

@@ -278,6 +278,9 @@ public final class DevCommand implements Callable<Integer> {
                         .host(host)
                         .ports(grpcPort, httpPort, dynamodbPort);
         lag.ifPresent(options::indexLag);
+        if (trial.consoleTableChanges()) {
+            options.consoleTableChanges();
+        }
         if (isolate) {
             options.isolate();
         }

@@ -52,6 +52,16 @@ public final class TrialOptions {
             description = "The console's port; 0 picks a free one (default: 7490 if it is free).")
     private @Nullable Integer consolePort;
 
+    @Option(
+            names = "--console-table-changes",
+            negatable = true,
+            description = "Let the console change and delete tables (default: as before, or off).")
+    private @Nullable Boolean consoleTableChanges;
+
+    public boolean consoleTableChanges() {
+        return Boolean.TRUE.equals(consoleTableChanges);
+    }
+
     /// Rejects invalid options before anything is created.
     ///
     /// @param present the number of regions that exist
@@ -125,6 +135,11 @@ public final class TrialOptions {
         for (LocalCluster cluster : all.clusters().values()) {
             cluster.addArchive();
             cluster.setUnlessPresent(Role.CONTROL_PLANE, "console-data", "true");
+            if (consoleTableChanges != null) {
+                String value = consoleTableChanges.toString();
+                cluster.servers(Role.CONTROL_PLANE)
+                        .forEach(each -> each.change("console-table-changes", value));
+            }
         }
         return all;
     }

@@ -148,6 +148,7 @@ final class ElasticCluster implements AutoCloseable {
                             ZonePolicy.NONE,
                             false,
                             false,
+                            false,
                             Optional.empty()));
         }
         for (String name : NODES) {

@@ -420,8 +420,7 @@ public final class ControlPlane implements AutoCloseable {
                         heat,
                         parts.gate(),
                         parts.config().id(),
-                        () -> parts.servers().health(reconciler.limits()),
-                        parts.servers().heartbeats()::slowRequests,
+                        parts.servers(),
                         System::nanoTime);
         parts.servers().listRouters(parts.routers()::routers, parts.routers()::problems);
         return new Console(
@@ -429,7 +428,8 @@ public final class ControlPlane implements AutoCloseable {
                 documents,
                 parts.client()::showConsole,
                 parts.routers(),
-                DataAccess.of(parts.config().hasUsers(), parts.config().consoleData()));
+                DataAccess.of(parts.config().hasUsers(), parts.config().consoleData()),
+                parts.config().consoleTableChanges());
     }
 
     private static List<BindableService> services(

@@ -33,6 +33,8 @@ import java.util.Optional;
 /// @param users the users file; if present, the console requires a login
 /// @param auditFile receives the console's denials; empty for standard error
 /// @param consoleData whether the console may access items although there are no users
+/// @param consoleTableChanges whether the console's data access includes changing and deleting
+///   tables
 /// @param holdLevel whether the cluster level rises only on an operator's command
 /// @param overridable the source of these settings, if `cluster-config` is on
 public record ControlPlaneConfig(
@@ -56,6 +58,7 @@ public record ControlPlaneConfig(
         Optional<Path> auditFile,
         ZonePolicy zones,
         boolean consoleData,
+        boolean consoleTableChanges,
         boolean holdLevel,
         Optional<Settings> overridable) {
     static final int MEMBERS_MAX = 7;
@@ -143,6 +146,7 @@ public record ControlPlaneConfig(
                 new ZonePolicy(
                         settings.list("regions", List.of()), settings.text("leader-zone", "")),
                 settings.flag("console-data", false),
+                settings.flag("console-table-changes", false),
                 settings.flag("hold-level", false),
                 ClusterSetting.overridable(settings));
     }

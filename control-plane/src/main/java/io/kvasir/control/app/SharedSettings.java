@@ -15,6 +15,7 @@ final class SharedSettings {
                 .share("automatic-merge", elastic.merge().automatic())
                 .share("automatic-split", elastic.automaticSplit())
                 .share("console-data", config.consoleData())
+                .share("console-table-changes", config.consoleTableChanges())
                 .share("enforce-capacity", config.enforceCapacity())
                 .share("leader-zone", config.zones().leaderZone())
                 .share("merge-after", elastic.merge().after())

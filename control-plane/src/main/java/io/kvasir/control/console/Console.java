@@ -62,13 +62,16 @@ public final class Console implements Page.Source {
     private final Peers peers;
     private final RouterLinks routers;
     private final DataAccess access;
+    private final boolean changesTables;
 
     public Console(
             LeaderGate gate,
             Documents documents,
             Peers peers,
             RouterLinks routers,
-            DataAccess access) {
+            DataAccess access,
+            boolean changesTables) {
+        this.changesTables = changesTables;
         this.routers = routers;
         this.access = access;
         this.gate = gate;
@@ -84,7 +87,7 @@ public final class Console implements Page.Source {
         String name = request.path().substring(API.length());
         ApiResponse response =
                 request.body().isPresent()
-                        ? DataCalls.call(name, request, access, routers)
+                        ? DataCalls.call(name, request, access, changesTables, routers)
                         : document(name, request);
         return Optional.of(
                 new Page(response.status(), "application/json", response.json(), HEADERS));
@@ -141,7 +144,8 @@ public final class Console implements Page.Source {
                                 .filter(login -> !login.sessionToken().isEmpty())
                                 .isPresent())
                 .put("hasUsers", access == DataAccess.LOGIN)
-                .put("dataDenial", access.denial(request).orElse(""));
+                .put("dataDenial", access.denial(request).orElse(""))
+                .put("tableDenial", access.tableDenial(request, changesTables).orElse(""));
     }
 
     private ApiResponse respond(String name, Map<String, String> query) {

@@ -40,6 +40,14 @@ public enum DataAccess {
         };
     }
 
+    /// Changing and deleting tables needs data access and the setting `console-table-changes`.
+    Optional<String> tableDenial(Page.Request request, boolean changesTables) {
+        return changesTables
+                ? denial(request)
+                : Optional.of(
+                        "To change or delete tables here, set console-table-changes on the control planes.");
+    }
+
     /// Another site can send the custom header only after a CORS preflight, which this server never
     /// allows. The other headers are a second defence.
     static boolean isSameOrigin(Page.Request request) {

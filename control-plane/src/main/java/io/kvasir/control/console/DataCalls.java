@@ -14,6 +14,7 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ConsoleCall;
 import io.kvasir.proto.v1.BackupsGrpc;
+import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -35,6 +36,7 @@ final class DataCalls {
                     BackupsGrpc.getDescribeRecoveryMethod(),
                     BackupsGrpc.getListRecoverableTablesMethod(),
                     BackupsGrpc.getDescribeRestoreMethod(),
+                    BulkOperationsGrpc.getListBulkOperationsMethod(),
                     RegionsGrpc.getListReplicasMethod());
 
     private static final List<MethodDescriptor<?, ?>> DATA =
@@ -51,24 +53,34 @@ final class DataCalls {
                     BackupsGrpc.getCreateBackupMethod(),
                     BackupsGrpc.getRestoreTableMethod());
 
+    private static final List<MethodDescriptor<?, ?>> TABLE_CHANGES =
+            List.of(TablesGrpc.getUpdateTableMethod(), TablesGrpc.getDeleteTableMethod());
+
     private DataCalls() {}
 
     /// A router's error has the status 200, like its response: it is a result for the page to show.
     static ApiResponse call(
-            String name, Page.Request request, DataAccess access, RouterLinks routers) {
+            String name,
+            Page.Request request,
+            DataAccess access,
+            boolean changesTables,
+            RouterLinks routers) {
         if (!DataAccess.isSameOrigin(request)) {
             return ApiResponse.failed(403, "only the console's own page may make this request");
         }
         Optional<MethodDescriptor<?, ?>> method =
-                Stream.concat(STATUS.stream(), DATA.stream())
+                Stream.of(STATUS, DATA, TABLE_CHANGES)
+                        .flatMap(List::stream)
                         .filter(each -> name.equals(each.getBareMethodName()))
                         .findFirst();
         if (method.isEmpty()) {
             return ApiResponse.failed(404, "there is no method '" + name + "'");
         }
         Optional<String> denial =
-                STATUS.contains(method.get()) ? Optional.empty() : access.denial(request);
-        if (denial.isPresent()) {
+                TABLE_CHANGES.contains(method.get())
+                        ? access.tableDenial(request, changesTables)
+                        : access.denial(request);
+        if (denial.isPresent() && !STATUS.contains(method.get())) {
             return ApiResponse.failed(403, denial.get());
         }
         try {

@@ -6,11 +6,10 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.LeaderGate;
+import io.kvasir.control.service.Servers;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.TableName;
-import io.kvasir.proto.internal.v1.SlowRequest;
-import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.runtime.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /// A cache of the leader's console documents. Each is kept for one second or four times its build
 /// time, whichever is longer, so the cost does not grow with the number of browsers.
@@ -35,12 +33,11 @@ public final class Documents {
     private final HistoryRecorder recorder;
     private final LeaderGate gate;
     private final String self;
-    private final Supplier<HealthReport> health;
-    private final Supplier<List<SlowRequest>> slowRequests;
+    private final Servers servers;
     private final LongSupplier nanoClock;
     private final SequencedMap<CacheKey, CacheEntry> kept = new LinkedHashMap<>();
 
-    private record CacheKey(String document, Query query) {}
+    private record CacheKey(String document, Query query, String contains) {}
 
     private record CacheEntry(Bytes json, long untilNanos) {}
 
@@ -51,11 +48,9 @@ public final class Documents {
             HistoryRecorder recorder,
             LeaderGate gate,
             String self,
-            Supplier<HealthReport> health,
-            Supplier<List<SlowRequest>> slowRequests,
+            Servers servers,
             LongSupplier nanoClock) {
-        this.health = health;
-        this.slowRequests = slowRequests;
+        this.servers = servers;
         this.cluster = cluster;
         this.reconciler = reconciler;
         this.recorder = recorder;
@@ -73,8 +68,16 @@ public final class Documents {
             return ApiResponse.failed(400, String.valueOf(wrong.getMessage()));
         }
         return switch (document) {
-            case "cluster", "heat", "partitions", "events" ->
-                    new ApiResponse(200, cached(new CacheKey(document, termQuery)));
+            case "cluster", "heat", "partitions", "events", "servers" ->
+                    new ApiResponse(200, cached(new CacheKey(document, termQuery, "")));
+            case "tables" ->
+                    new ApiResponse(
+                            200,
+                            cached(
+                                    new CacheKey(
+                                            document,
+                                            termQuery,
+                                            query.getOrDefault("contains", ""))));
             case "node" -> node(query.getOrDefault("name", ""));
             case "table" -> table(query.getOrDefault("name", ""));
             default -> ApiResponse.failed(404, "there is no document '" + document + "'");
@@ -130,7 +133,8 @@ public final class Documents {
                     "id is '" + id + "'; it must be a partition id such as p7");
         }
         long only = Long.parseLong(id.startsWith("p") ? id.substring(1) : id);
-        return new Query(known.get(), Integer.parseInt(limit), only);
+        return new Query(
+                known.get(), Integer.parseInt(limit), only, query.getOrDefault("node", ""));
     }
 
     private synchronized Bytes cached(CacheKey requested) {
@@ -154,13 +158,16 @@ public final class Documents {
         ClusterSnapshot snapshot = cluster.snapshot();
         return switch (requested.document()) {
             case "heat" -> new HeatDocument(snapshot.state(), recorder.history().columns()).json();
+            case "servers" ->
+                    new ServersDocument(snapshot, gate.voters(), servers.all().toList()).json();
+            case "tables" -> tables(snapshot).containing(requested.contains());
             case "events" ->
                     Json.object()
                             .put("events", recorder.events().json())
                             .put(
                                     "slowRequests",
                                     Json.array(
-                                            slowRequests.get(),
+                                            servers.heartbeats().slowRequests(),
                                             each -> Json.raw(ProtoJson.print(each))));
             case "partitions" ->
                     new PartitionsDocument(
@@ -173,7 +180,7 @@ public final class Documents {
                     new ClusterDocument(
                                     snapshot,
                                     tables(snapshot),
-                                    health.get(),
+                                    servers.health(reconciler.limits()),
                                     reconciler.operations(),
                                     reconciler.lastPlan(),
                                     reconciler.planning(),

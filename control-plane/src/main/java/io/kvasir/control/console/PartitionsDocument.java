@@ -27,7 +27,13 @@ record PartitionsDocument(
     private static final int TABLES_NAMED_MAX = 3;
 
     /// @param only a single partition's id; 0 lists partitions in the given order
-    record Query(Order order, int limit, long only) {}
+    /// @param node lists only the partitions with a replica there; empty for all
+    record Query(Order order, int limit, long only, String node) {
+        boolean selects(PartitionEntry entry) {
+            return node.isEmpty()
+                    || entry.replicas().stream().anyMatch(each -> each.node().value().equals(node));
+        }
+    }
 
     /// The sort order.
     enum Order {
@@ -41,7 +47,11 @@ record PartitionsDocument(
     Json json() {
         Catalog tables = snapshot.state().catalog();
         return Json.object()
-                .put("count", snapshot.state().partitions().size())
+                .put(
+                        "count",
+                        snapshot.state().partitions().values().stream()
+                                .filter(query::selects)
+                                .count())
                 .put("partitions", Json.array(chosen(), each -> json(each, tables)));
     }
 
@@ -59,7 +69,9 @@ record PartitionsDocument(
             if (query.order() == Order.KEY && all.size() == query.limit()) {
                 break;
             }
-            all.add(shown(entry));
+            if (query.selects(entry)) {
+                all.add(shown(entry));
+            }
         }
         switch (query.order()) {
             case HEAT ->

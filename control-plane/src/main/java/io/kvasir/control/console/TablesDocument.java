@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /// The tables document: size and throughput of each table and global index. `readUnits` and
 /// `writeUnits` are its own; `own` and `shared` sum the partitions that it has alone or with
@@ -47,9 +48,19 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
             Optional<TableSize> size) {}
 
     JsonObject json() {
+        return listing(name -> !name.equals(SystemTableNames.JOBS.value()));
+    }
+
+    /// The tables whose names contain a text in any case, system tables included.
+    Json containing(String text) {
+        String wanted = text.toLowerCase(Locale.ROOT);
+        return listing(name -> name.toLowerCase(Locale.ROOT).contains(wanted));
+    }
+
+    private JsonObject listing(Predicate<String> isListed) {
         List<TableRow> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
-            if (!entry.table().name().equals(SystemTableNames.JOBS)) {
+            if (isListed.test(entry.table().name().value())) {
                 tables.addAll(shown(entry));
             }
         }

@@ -101,7 +101,7 @@ public final class Servers {
                 cluster.snapshot(), all().filter(each -> each.server().getAlive()).toList());
     }
 
-    Stream<CheckedServer> all() {
+    public Stream<CheckedServer> all() {
         Registry registry = cluster.snapshot().state().registry();
         Stream<CheckedServer> seen = Stream.concat(members().stream(), routers.get().stream());
         return registry.exists() ? MachineHealth.servers(registry, seen.toList()) : seen;

@@ -2,6 +2,7 @@ package io.kvasir.control.verdict;
 
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.RouterSighting;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import java.time.Duration;
@@ -86,6 +87,28 @@ public final class RouterSightings {
                                 TreeMap::new));
         latest.values().removeIf(each -> !each.getExpected());
         return latest;
+    }
+
+    /// The routers that the control planes among some servers expect, but that are not among them.
+    public static List<CheckedServer> missingFrom(List<CheckedServer> servers) {
+        Map<String, RouterSighting> missing =
+                expected(servers.stream().flatMap(each -> each.check().getRoutersList().stream()));
+        servers.stream()
+                .filter(CheckedServer::isRouter)
+                .map(CheckedServer::server)
+                .forEach(each ->
+                        missing.remove(
+                                CheckedServer.routerName(each.getId(), each.getGrpcAddress())));
+        return missing.values().stream()
+                .map(each ->
+                        ServerInfo.newBuilder()
+                                .setRole("router")
+                                .setId(each.getId())
+                                .setGrpcAddress(each.getAddress())
+                                .setAlive(each.getAgeMs() < SILENCE_MAX.toMillis())
+                                .build())
+                .map(router -> new CheckedServer(router, SelfCheck.getDefaultInstance()))
+                .toList();
     }
 
     static Optional<HealthProblem> problem(Stream<RouterSighting> sightings) {

@@ -45,6 +45,7 @@ final class ControlPlaneConfigs {
                 ZonePolicy.NONE,
                 false,
                 false,
+                false,
                 Optional.empty());
     }
 
@@ -106,6 +107,7 @@ final class ControlPlaneConfigs {
                 Optional.empty(),
                 Optional.empty(),
                 ZonePolicy.NONE,
+                false,
                 false,
                 false,
                 Optional.empty());

@@ -28,6 +28,7 @@ import io.kvasir.control.state.Formation;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateRecord;
 import io.kvasir.control.state.TableEntry;
+import io.kvasir.control.verdict.CheckedServer;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
@@ -40,7 +41,9 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.replication.ReplicaStatus;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,6 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -87,11 +91,17 @@ class ConsoleJsonTest {
                                 cluster(snapshot, tables).json().bytes(),
                                 tables.of(new TableEntry(music, "")).bytes(),
                                 new PartitionsDocument(
-                                                snapshot, limits, PLAN, new Query(Order.HEAT, 9, 0))
+                                                snapshot,
+                                                limits,
+                                                PLAN,
+                                                new Query(Order.HEAT, 9, 0, ""))
                                         .json()
                                         .bytes(),
                                 new PartitionsDocument(
-                                                snapshot, limits, PLAN, new Query(Order.KEY, 9, 7))
+                                                snapshot,
+                                                limits,
+                                                PLAN,
+                                                new Query(Order.KEY, 9, 7, ""))
                                         .json()
                                         .bytes(),
                                 new HeatDocument(snapshot.state(), List.of(HeatColumn.of(snapshot)))
@@ -104,6 +114,56 @@ class ConsoleJsonTest {
 
         assertThat(actual)
                 .isEqualTo(Resources.toString(getClass().getResource("documents.jsonl"), UTF_8));
+    }
+
+    @Test
+    void selectsTablesByNameAndPartitionsByNode() throws IOException {
+        ClusterSnapshot snapshot = snapshot(music());
+        TablesDocument tables = new TablesDocument(snapshot, Map.of());
+        PlacementLimits limits = new PlacementLimits(2, 2, 0, 1, ElasticLimits.DEFAULT);
+        UnaryOperator<String> on =
+                node ->
+                        new PartitionsDocument(
+                                        snapshot, limits, PLAN, new Query(Order.KEY, 1, 0, node))
+                                .json()
+                                .text();
+
+        assertThat(tables.containing("mUS").text()).isEqualTo(tables.json().text());
+        assertThat(tables.containing("x").text()).isEqualTo("{\"tableCount\":0,\"tables\":[]}");
+        assertThat(on.apply("b")).startsWith("{\"count\":2,").isEqualTo(on.apply(""));
+        assertThat(on.apply("c")).isEqualTo("{\"count\":0,\"partitions\":[]}");
+    }
+
+    @Test
+    void listsCertificatesAndCrashedRouters() throws IOException {
+        SelfCheck check =
+                TextFormat.parse(
+                        """
+                        settings { key: "tls" value: "require" } expiring { key: "tls-certificate" value: 5 }
+                        certificates { setting: "tls-certificate" expires_at_ms: 5 issuer: "CN=ca" names: "h" }
+                        routers { id: "running" address: "h:1" expected: true }
+                        routers { id: "crashed" address: "h:2" age_ms: 60000 expected: true }
+                        routers { id: "stopped" address: "h:3" age_ms: 60000 }
+                        """,
+                        SelfCheck.class);
+        ServerInfo.Builder server = ServerInfo.newBuilder().setGrpcAddress("h:1").setAlive(true);
+        List<CheckedServer> known =
+                List.of(
+                        new CheckedServer(
+                                server.setRole("router").setId("running").build(),
+                                SelfCheck.getDefaultInstance()),
+                        new CheckedServer(
+                                server.setRole("control-plane").setId("c1").build(), check));
+
+        assertThat(new ServersDocument(snapshot(music()), List.of("c1"), known).json().text())
+                .isEqualToIgnoringWhitespace(
+                        """
+                        {"machines":[],"serverCount":3,"servers":[
+                        {"role":"control-plane","id":"c1","version":"","grpcAddress":"h:1","alive":true,"tls":"require","certificates":[
+                          {"setting":"tls-certificate","expiresAt":5,"issuer":"CN=ca","names":["h"],"expiring":true,"rejected":false}]},
+                        {"role":"router","id":"crashed","version":"","grpcAddress":"h:2","alive":false,"certificates":[]},
+                        {"role":"router","id":"running","version":"","grpcAddress":"h:1","alive":true,"certificates":[]}]}
+                        """);
     }
 
     private static ClusterDocument cluster(ClusterSnapshot snapshot, TablesDocument tables) {

@@ -35,12 +35,34 @@ class DataCallsTest {
                     OFF,   ListHotKeys, host,             localhost,            access is off
                     OFF,   ListGroups,  host,             kvasir.test,          no router
                     LOGIN, Scan,        authorization,    Basic YTpi,           Log in
+                    OPEN,  DeleteTable, host,             localhost,            no router
+                    OPEN,  DeleteTable, host,             kvasir.test,          requires localhost
+                    OPEN,  DeleteTable, sec-fetch-site,   cross-site,           own page
+                    OFF,   DeleteTable, host,             localhost,            access is off
+                    LOGIN, UpdateTable, host,             localhost,            Log in
                     """)
     void admitsOnlyTheConsolesOwnPage(
             DataAccess access, String method, String header, String value, String result) {
         Map<String, String> headers =
                 new HashMap<>(Map.of("host", "127.0.0.1:80", "x-kvasir-console", "1"));
         headers.put(header, value);
+        assertThat(call(method, headers, access, true)).contains(result);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UpdateTable, console-table-changes",
+        "DeleteTable, console-table-changes",
+        "CreateTable, no router"
+    })
+    void dataAccessAloneChangesNoExistingTable(String method, String result) {
+        Map<String, String> headers = Map.of("host", "localhost", "x-kvasir-console", "1");
+
+        assertThat(call(method, headers, DataAccess.OPEN, false)).contains(result);
+    }
+
+    private static String call(
+            String method, Map<String, String> headers, DataAccess access, boolean changesTables) {
         var request =
                 new Page.Request(
                         "",
@@ -50,17 +72,10 @@ class DataCallsTest {
                         InetAddress.getLoopbackAddress(),
                         false,
                         Optional.empty());
-
-        assertThat(
-                        DataCalls.call(
-                                        method,
-                                        request,
-                                        access,
-                                        new RouterLinks(() -> Level.OF_BUILD))
-                                .json()
-                                .array())
-                .asString(UTF_8)
-                .contains(result);
+        RouterLinks routers = new RouterLinks(() -> Level.OF_BUILD);
+        return new String(
+                DataCalls.call(method, request, access, changesTables, routers).json().array(),
+                UTF_8);
     }
 
     @Test

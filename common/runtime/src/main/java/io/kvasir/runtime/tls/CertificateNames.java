@@ -64,7 +64,7 @@ record CertificateNames(List<String> dnsNames, List<String> addresses, List<Stri
                 || other.all().stream().anyMatch(this::covers);
     }
 
-    private List<String> all() {
+    List<String> all() {
         return Stream.concat(dnsNames.stream(), addresses.stream()).toList();
     }
 

@@ -2,6 +2,7 @@ package io.kvasir.runtime.tls;
 
 import io.grpc.ChannelCredentials;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.CertificateSummary;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
@@ -54,6 +55,9 @@ public final class ServerTls implements AutoCloseable {
 
     /// Issuers of short-lived certificates commonly renew them when a third is left.
     private static final int NEAR_EXPIRY_LIFETIME_PART = 4;
+
+    /// Each heartbeat carries them.
+    private static final int NAMES_REPORTED_MAX = 8;
 
     private final TlsConfig config;
     private final Role role;
@@ -266,6 +270,23 @@ public final class ServerTls implements AutoCloseable {
                 .mapToLong(each -> each.getNotAfter().toInstant().toEpochMilli())
                 .min()
                 .ifPresent(expiry -> check.putExpiring(setting, expiry));
+        certificates.stream()
+                .mapToLong(each -> each.getNotAfter().toInstant().toEpochMilli())
+                .min()
+                .ifPresent(expiry ->
+                        check.addCertificates(
+                                summary(certificates.getFirst())
+                                        .setSetting(setting)
+                                        .setExpiresAtMs(expiry)));
+    }
+
+    private static CertificateSummary.Builder summary(X509Certificate certificate) {
+        return CertificateSummary.newBuilder()
+                .setIssuer(certificate.getIssuerX500Principal().getName())
+                .addAllNames(
+                        CertificateNames.of(certificate).all().stream()
+                                .limit(NAMES_REPORTED_MAX)
+                                .toList());
     }
 
     private static boolean isNearExpiry(X509Certificate certificate, Instant now) {

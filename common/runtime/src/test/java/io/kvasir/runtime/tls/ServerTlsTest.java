@@ -282,6 +282,22 @@ class ServerTlsTest {
     }
 
     @Test
+    void summarizesTheCertificatesInUse() {
+        start(Role.MEMBER, "tls", "require");
+        authority.issue("own", "member", List.of("a.test", HOST), Duration.ofDays(99));
+        TlsMaterial material = tls.material().orElseThrow();
+        material.reload();
+
+        var summaries = checkIn(0).getCertificatesList();
+        assertThat(summaries)
+                .map(each -> each.getSetting())
+                .containsExactly("tls-certificate", "tls-authority");
+        assertThat(summaries.getFirst().getNamesList()).contains("a.test", HOST);
+        assertThat(material.certificateExpiry())
+                .contains(Instant.ofEpochMilli(summaries.getFirst().getExpiresAtMs()));
+    }
+
+    @Test
     void reportsTheExpiryOfACertificateThatServesOnlyClients() {
         start(Role.ROUTER, "client-tls", "require");
         assertThat(checkIn(366).getExpired()).isTrue();
