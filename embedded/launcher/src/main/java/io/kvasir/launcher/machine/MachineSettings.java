@@ -277,6 +277,7 @@ public final class MachineSettings {
         Map<String, String> values = new TreeMap<>(given);
         values.keySet().removeIf(RESERVED.asMatchPredicate());
         values.putIfAbsent("strict-arns", "true");
+        values.putIfAbsent("console-table-changes", "true");
         values.put("id", id);
         values.put("control-planes", local(Port.AGENT));
         values.put("cluster-config", "true");
