@@ -46,7 +46,12 @@ from_conda() {
     micromamba create -y -q -p "$directory" -c conda-forge "$@" && touch "$directory/.installed"
   fi
   if [ -e "$directory/.installed" ]; then
-    export PATH="$PATH:$directory/bin"
+    # Pinned programs precede the machine's. A package's own Python does not, because it lacks the modules that tests import.
+    if [ -e "$directory/bin/python3" ]; then
+      export PATH="$PATH:$directory/bin"
+    else
+      export PATH="$directory/bin:$PATH"
+    fi
   else
     echo "micromamba could not install $*. Their tests will be skipped, unless the PATH has these programs." >&2
   fi
