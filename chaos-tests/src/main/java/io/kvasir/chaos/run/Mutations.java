@@ -26,6 +26,7 @@ public final class Mutations {
     private static final int SIMULATED_SEEDS = 2_000;
 
     private static final long SIMULATION_MINUTES_MAX = 10;
+    private static final int OUTCOME_LINES = 4;
     private static final int CLIENTS = 8;
     private static final int RATE = 300;
     private static final int NODES = 3;
@@ -108,13 +109,26 @@ public final class Mutations {
                         .start();
         try {
             if (!process.waitFor(SIMULATION_MINUTES_MAX, TimeUnit.MINUTES)) {
+                log.accept(
+                        "  "
+                                + mutation
+                                + ": no violation in "
+                                + SIMULATION_MINUTES_MAX
+                                + " minutes");
                 return Optional.empty();
             }
-            return process.exitValue() == 0
-                    ? Optional.empty()
-                    : Files.readAllLines(output).stream()
-                            .filter(line -> line.contains("VIOLATED"))
+            List<String> lines = Files.readAllLines(output);
+            Optional<String> violation =
+                    lines.stream()
+                            .filter(line -> process.exitValue() != 0 && line.contains("VIOLATED"))
                             .findFirst();
+            if (violation.isEmpty()) {
+                // An exception may have ended the simulation before a checker saw anything.
+                lines.stream()
+                        .skip(Math.max(0, lines.size() - OUTCOME_LINES))
+                        .forEach(line -> log.accept("  " + mutation + ": " + line));
+            }
+            return violation;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
