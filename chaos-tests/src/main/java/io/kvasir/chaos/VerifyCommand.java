@@ -51,6 +51,10 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class VerifyCommand implements Callable<Integer> {
     private static final double NANOS_PER_SECOND = 1e9;
+    private static final int RATE = 200;
+
+    /// About half of what a core carries with all features. Recoveries need the rest.
+    private static final int ALL_FEATURES_RATE_PER_CORE = 15;
 
     private final Screen screen;
 
@@ -192,9 +196,10 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Option(
             names = "--rate",
-            defaultValue = "200",
-            description = "Maximum operations per second (default: 200).")
-    private int rate;
+            description =
+                    "Maximum operations per second (default: 200; with --all-features, 15 per"
+                            + " core, up to 200).")
+    private @Nullable Integer rate;
 
     @Option(
             names = "--items",
@@ -363,7 +368,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 backend == null ? BackendKind.usual() : backend,
                 Objects.requireNonNullElse(nodes, allFeatures ? 4 : 3),
                 clients,
-                rate,
+                Objects.requireNonNullElse(rate, defaultRate()),
                 items,
                 List.of(),
                 Optional.ofNullable(upgradeFrom),
@@ -376,6 +381,11 @@ public final class VerifyCommand implements Callable<Integer> {
                         RegionLinks.parseDelay(regionDelay),
                         Optional.ofNullable(zoneDelay).map(DelayRange::parse),
                         machines));
+    }
+
+    private int defaultRate() {
+        int cores = Runtime.getRuntime().availableProcessors();
+        return allFeatures ? Math.min(RATE, ALL_FEATURES_RATE_PER_CORE * cores) : RATE;
     }
 
     private Optional<ExistingCluster> existingCluster() {
@@ -414,13 +424,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private void print(Verdicts judgement) {
-        judgement
-                .verdicts()
-                .forEach((name, verdict) -> {
-                    screen.out().println(Verdicts.line(name, verdict));
-                    Verdicts.parts(verdict).forEach(part -> screen.out().println("  " + part));
-                });
-        screen.out().println(judgement.passes() ? "passed" : "NOT PASSED");
+        judgement.lines().forEach(screen.out()::println);
         screen.err().println("the report is " + report.resolve("index.html"));
     }
 }

@@ -1,8 +1,10 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ClusterWatch;
+import io.kvasir.chaos.cluster.CpuUse;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Supervision;
+import io.kvasir.chaos.cluster.WaitNotice;
 import io.kvasir.chaos.workload.Probes;
 import io.kvasir.testkit.Seed;
 import java.time.Duration;
@@ -122,7 +124,7 @@ public final class FaultDriver {
         FaultKind kind = draw(untilNanos);
         Optional<FaultKind> partner = drawPartner(kind);
         if (kind.isTimed() && !kind.boundsLatency()) {
-            Thread.sleep(REST_BEFORE_TIMED);
+            log.accept("CPU before " + kind + ": " + cpu().measure(REST_BEFORE_TIMED));
         }
         revive();
         boolean needsWhole =
@@ -179,16 +181,25 @@ public final class FaultDriver {
 
     private void measure(FaultKind kind, Probes probing) throws InterruptedException {
         probing.setMeasuring(true);
-        Thread.sleep(REST_BEFORE_TIMED.plus(BASELINE));
-        Fault fault = maker.make(kind, probing.leaders());
+        log.accept("measuring latency and CPU before " + kind);
+        Thread.sleep(REST_BEFORE_TIMED);
+        CpuUse before = cpu().awaitIdle(CpuUse.SPARE_PERCENT, BASELINE, log);
+        Fault fault = maker.make(kind, probing.leaders(), log);
         perform(
                 kind,
                 kind == FaultKind.TIMED_RESTART ? fault : reported(fault),
                 System.nanoTime() + Duration.ofDays(1).toNanos(),
                 Optional.empty());
+        synchronized (this) {
+            records.add(records.removeLast().withCpuBefore(before));
+        }
         probing.setMeasuring(false);
         // The next fault must not hit a probe that counts for this one.
         Thread.sleep(REST_MILLIS_MIN);
+    }
+
+    private CpuUse.Meter cpu() {
+        return CpuUse.meter(cluster.all());
     }
 
     /// The fault, which fails unless health names its target as slow by its end. On a noisy machine
@@ -257,7 +268,7 @@ public final class FaultDriver {
     public boolean revive() {
         long now = System.nanoTime();
         List<Supervision.Restart> revivals;
-        try {
+        try (var _ = new WaitNotice(log, "servers that had exited to start")) {
             revivals = Supervision.revived(cluster.all());
         } catch (IllegalStateException e) {
             ended(now, "a server", "failed to restart: " + e.getMessage());
@@ -300,10 +311,15 @@ public final class FaultDriver {
     }
 
     private boolean becomesWhole(FaultKind kind) {
-        Optional<String> lacks = awaitWhole(WHOLE_MILLIS_MAX, ENTRIES_BEHIND_MAX);
+        Optional<String> lacks;
+        try (var _ = new WaitNotice(log, "a healthy cluster before " + kind)) {
+            lacks = awaitWhole(WHOLE_MILLIS_MAX, ENTRIES_BEHIND_MAX);
+        }
         if (lacks.isEmpty() && kind.boundsLatency()) {
             // Only a minority of the nodes is ever avoided.
-            lacks = watch.awaitNoSlowNode(WHOLE_MILLIS_MAX);
+            try (var _ = new WaitNotice(log, "health to report no slow node")) {
+                lacks = watch.awaitNoSlowNode(WHOLE_MILLIS_MAX);
+            }
         }
         lacks.ifPresent(what -> {
             log.accept(kind + " skipped: the cluster is not healthy: " + what);
@@ -338,7 +354,9 @@ public final class FaultDriver {
         Optional<String> failure = Optional.empty();
         try {
             made.add(kind);
-            detail = fault.inject().run();
+            try (var _ = new WaitNotice(log, "the injection of " + kind)) {
+                detail = fault.inject().run();
+            }
             long lasting = System.nanoTime();
             log.accept(kind + ": " + fault.target() + (detail.isEmpty() ? "" : ", " + detail));
             if (second.isPresent()) {
@@ -352,13 +370,15 @@ public final class FaultDriver {
                             Optional.empty());
                 }
             }
-            sleepUntil(lasting + fault.lasts().toNanos(), untilNanos);
+            try (var _ = new WaitNotice(log, "the end of " + kind)) {
+                sleepUntil(lasting + fault.lasts().toNanos(), untilNanos);
+            }
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
             failure = Optional.of("injection: " + e);
         } finally {
-            try {
+            try (var _ = new WaitNotice(log, "the healing of " + kind)) {
                 detail = Fault.details(detail, fault.heal().run());
             } catch (Exception e) {
                 failure = Optional.of("healing: " + e);

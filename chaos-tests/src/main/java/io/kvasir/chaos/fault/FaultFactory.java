@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /// A factory of faults that target the cluster in its current state.
@@ -121,11 +122,11 @@ final class FaultFactory {
     /// Makes a fault that [bounds latency][FaultKind#boundsLatency].
     ///
     /// @param probed the nodes that lead a probed partition; slowing another would show nothing
-    Fault make(FaultKind kind, List<String> probed) {
+    Fault make(FaultKind kind, List<String> probed, Consumer<String> log) {
         return switch (kind) {
             case TIMED_SLOW_SYNC -> machine.slowSyncs(disks(), aim.oneOf(probed));
             case TIMED_STUTTER -> processes.stuttering(aim.oneOf(probed));
-            default -> processes.rollingGracefully();
+            default -> processes.rollingGracefully(log);
         };
     }
 

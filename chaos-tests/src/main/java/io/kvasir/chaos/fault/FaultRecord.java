@@ -1,5 +1,6 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.chaos.cluster.CpuUse;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,17 +9,40 @@ import java.util.Optional;
 /// @param healedNanos when the fault was fully healed
 /// @param detail details for the log
 /// @param failure why it could not be healed, such as a server that did not restart
+/// @param cpuBefore measured only for a fault that [bounds latency][FaultKind#boundsLatency]
 public record FaultRecord(
         FaultKind kind,
         String target,
         long injectedNanos,
         long healedNanos,
         String detail,
-        Optional<String> failure) {
+        Optional<String> failure,
+        Optional<CpuUse> cpuBefore) {
+    public FaultRecord(
+            FaultKind kind,
+            String target,
+            long injectedNanos,
+            long healedNanos,
+            String detail,
+            Optional<String> failure) {
+        this(kind, target, injectedNanos, healedNanos, detail, failure, Optional.empty());
+    }
+
+    public FaultRecord withCpuBefore(CpuUse use) {
+        return new FaultRecord(
+                kind, target, injectedNanos, healedNanos, detail, failure, Optional.of(use));
+    }
+
     /// This record with the name of a region before its target.
     public FaultRecord in(String region) {
         return new FaultRecord(
-                kind, region + " " + target, injectedNanos, healedNanos, detail, failure);
+                kind,
+                region + " " + target,
+                injectedNanos,
+                healedNanos,
+                detail,
+                failure,
+                cpuBefore);
     }
 
     /// Whether the server is among the fault's targets.

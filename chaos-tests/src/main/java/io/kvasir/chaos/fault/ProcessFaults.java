@@ -1,17 +1,16 @@
 package io.kvasir.chaos.fault;
 
-import com.sun.management.OperatingSystemMXBean;
+import io.kvasir.chaos.cluster.CpuUse;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.Shell;
 import io.kvasir.chaos.cluster.Supervision;
 import io.kvasir.launcher.ServerProcess;
-import io.kvasir.runtime.lifecycle.Polling;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,9 +23,8 @@ final class ProcessFaults {
     private static final long DOWN_MILLIS_MAX = 6_000;
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 20_000;
-    private static final double SATURATED = 0.9;
+    private static final int IDLE_PERCENT_MIN = 10;
     private static final Duration CPU_POLL = Duration.ofSeconds(5);
-    private static final Duration WARM_UP_MAX = Duration.ofSeconds(60);
 
     /// Ends by itself with the process, so it cannot outlive the run.
     private static final String STUTTER =
@@ -135,8 +133,8 @@ final class ProcessFaults {
     /// Restarts all servers one at a time, with the waits that the manual prescribes. The nodes
     /// come first, so that their leaderships return while the fault lasts. Each restart also waits
     /// for spare CPU: on one small machine, the servers' JIT compilers would starve each other.
-    Fault rollingGracefully() {
-        var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    Fault rollingGracefully(Consumer<String> log) {
+        CpuUse.Meter cpu = CpuUse.meter(cluster.all());
         List<ServerProcess> servers =
                 Stream.of(cluster.nodes(), cluster.routers(), cluster.controlPlanes())
                         .flatMap(List::stream)
@@ -146,7 +144,8 @@ final class ProcessFaults {
                 FaultDriver.MEASURED,
                 () -> {
                     for (ServerProcess server : servers) {
-                        Polling.until(() -> system.getCpuLoad() < SATURATED, CPU_POLL, WARM_UP_MAX);
+                        CpuUse use = cpu.awaitIdle(IDLE_PERCENT_MIN, CPU_POLL, log);
+                        log.accept("  restarting " + server.name() + "; CPU: " + use);
                         server.stop(STOP_TIMEOUT);
                         started(List.of(server));
                         if (server.role() == ServerProcess.Role.NODE) {

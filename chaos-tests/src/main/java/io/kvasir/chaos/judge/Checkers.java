@@ -62,6 +62,11 @@ public final class Checkers {
         }
         recorder.compared()
                 .forEach((checker, compared) -> verdicts.put(checker, compared(compared)));
+        List<Latency.Measurement> latency =
+                Latency.measureAll(recorder.probes(), evidence.faults());
+        if (!latency.isEmpty()) {
+            verdicts.put("latency", Latency.check(latency));
+        }
 
         verdicts.replaceAll((_, verdict) -> nothingChecked(verdict));
         evidence.unread()
@@ -70,7 +75,7 @@ public final class Checkers {
                                 checker,
                                 (_, verdict) ->
                                         verdict.holds() ? new Verdict.Undecided(what) : verdict));
-        return new Verdicts(verdicts);
+        return new Verdicts(verdicts, latency);
     }
 
     /// The verdicts on one cluster's errors, availability and recovery.
@@ -93,11 +98,6 @@ public final class Checkers {
         List<FaultRecord> timed = faults.stream().filter(fault -> fault.kind().isTimed()).toList();
         if (!timed.isEmpty()) {
             verdicts.put("failover", Failover.check(probes, timed));
-        }
-        List<FaultRecord> mild =
-                timed.stream().filter(each -> each.kind().boundsLatency()).toList();
-        if (!mild.isEmpty()) {
-            verdicts.put("latency", Latency.check(probes, mild));
         }
         return verdicts;
     }

@@ -18,6 +18,7 @@ public final class InterimCheckers {
     private static final Duration QUIET = Duration.ofMinutes(1);
 
     private final SequencedMap<String, Verdict> violations = new TreeMap<>();
+    private List<Latency.Measurement> latency = List.of();
     private long checkedUntilNanos = Long.MIN_VALUE;
 
     /// Returns the operations of the keys that have fallen out of use since the last call.
@@ -34,7 +35,9 @@ public final class InterimCheckers {
 
     /// @return the violations of checkers that had found none before
     public Verdicts judge(Checkers.Evidence evidence) {
-        SequencedMap<String, Verdict> found = new TreeMap<>(Checkers.judge(evidence).verdicts());
+        Verdicts all = Checkers.judge(evidence);
+        latency = all.latency();
+        SequencedMap<String, Verdict> found = new TreeMap<>(all.verdicts());
         found.values().removeIf(verdict -> !(verdict instanceof Verdict.Violated));
         found.keySet().removeAll(violations.keySet());
         violations.putAll(found);
@@ -45,6 +48,6 @@ public final class InterimCheckers {
     public Verdicts unfinished(String reason) {
         SequencedMap<String, Verdict> verdicts = new TreeMap<>(violations);
         verdicts.put("run", new Verdict.Undecided(reason));
-        return new Verdicts(verdicts);
+        return new Verdicts(verdicts, latency);
     }
 }

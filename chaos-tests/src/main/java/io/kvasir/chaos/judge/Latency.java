@@ -1,5 +1,6 @@
 package io.kvasir.chaos.judge;
 
+import io.kvasir.chaos.cluster.CpuUse;
 import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
@@ -13,6 +14,9 @@ import java.util.Optional;
 /// A checker of latency and errors while a node is slow or servers restart. It compares each
 /// table's probes with those just before the fault. It uses medians, because on a busy machine the
 /// tail measures the scheduler, and each table by itself, because a slow node leads only some.
+///
+/// Errors always count. Times count only if CPU was to spare *before* the fault, so that CPU which
+/// the servers burn in response to it excuses nothing.
 public final class Latency {
     /// The time to find a slow node and to move its leaderships, or to recover from the last
     /// restart.
@@ -21,19 +25,10 @@ public final class Latency {
     private static final int RATIO_MAX = 2;
     private static final long FLOOR_MS = 25;
 
-    /// The limit on the slowdown that is blamed on the machine, if all tables have it.
-    private static final double NOISE_MAX = 2;
-
     /// Per table. A leadership transfer away from a slow node may outlast one request.
     private static final int SLOW_FAILURES_MAX = 1;
 
     private static final long STALL_MS_MAX = 3_000;
-    private static final long SLOW_STALL_MS_MAX = 10_000;
-
-    /// A server's first requests are slow for the same reason as its start: it loads code on a
-    /// shared machine. Where that is slow, a stall may last this part of the whole rolling restart.
-    private static final int STALL_PART = 25;
-
     private static final int SAMPLES_MIN = 5;
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -43,14 +38,18 @@ public final class Latency {
     ///
     /// @param before the sorted latencies before the fault, in milliseconds
     /// @param late the same from the end of [#RECOVERY] until the fault is healed
-    private record Sample(
+    public record Sample(
             String table, List<Long> before, List<Long> late, long longestMs, long failures) {
         boolean isSufficient() {
             return before.size() >= SAMPLES_MIN && late.size() >= SAMPLES_MIN;
         }
 
-        double slowdown() {
-            return (double) median(late) / Math.max(1, median(before));
+        public long medianBeforeMs() {
+            return median(before);
+        }
+
+        public long medianLateMs() {
+            return median(late);
         }
 
         @Override
@@ -67,16 +66,61 @@ public final class Latency {
         }
     }
 
-    static Verdict check(List<Probe> probes, List<FaultRecord> faults) {
+    /// The figures of one fault, with one sample per table.
+    public record Measurement(FaultRecord fault, List<Sample> samples) {
+        public boolean isJudged() {
+            return fault.cpuBefore().filter(CpuUse::hasSpare).isPresent();
+        }
+
+        /// The time bound that a sample exceeds, whether or not it is judged.
+        public Optional<String> missedBound(Sample sample) {
+            if (fault.kind() == FaultKind.TIMED_RESTART && sample.longestMs() > STALL_MS_MAX) {
+                return Optional.of("none may take over " + STALL_MS_MAX + " ms");
+            }
+            long limitMs = RATIO_MAX * sample.medianBeforeMs() + FLOOR_MS;
+            return sample.isSufficient() && sample.medianLateMs() > limitMs
+                    ? Optional.of("the late median may be " + limitMs + " ms")
+                    : Optional.empty();
+        }
+
+        private Optional<String> violation(Sample sample) {
+            int failuresMax = fault.kind() == FaultKind.TIMED_RESTART ? 0 : SLOW_FAILURES_MAX;
+            return sample.failures() > failuresMax
+                    ? Optional.of("at most " + failuresMax + " may fail")
+                    : missedBound(sample).filter(_ -> isJudged());
+        }
+
+        /// A heading, and an indented line for each table.
+        public List<String> lines() {
+            List<String> lines = new ArrayList<>();
+            lines.add(
+                    "%s: times %s; CPU before it: %s"
+                            .formatted(
+                                    fault.kind(),
+                                    isJudged()
+                                            ? "judged"
+                                            : "NOT JUDGED without "
+                                                    + CpuUse.SPARE_PERCENT
+                                                    + "% idle CPU",
+                                    fault.cpuBefore()
+                                            .map(CpuUse::toString)
+                                            .orElse("not measured")));
+            for (Sample sample : samples) {
+                lines.add("  " + sample + missedBound(sample).map("; MISSED: "::concat).orElse(""));
+            }
+            return lines;
+        }
+    }
+
+    static Verdict check(List<Measurement> measurements) {
         List<String> wrong = new ArrayList<>();
         Optional<String> undecided = Optional.empty();
         long checked = 0;
-        for (FaultRecord fault : faults) {
-            List<Sample> samples = samples(probes, fault);
-            for (Sample sample : samples) {
+        for (Measurement measurement : measurements) {
+            FaultRecord fault = measurement.fault();
+            for (Sample sample : measurement.samples()) {
                 String text = fault.kind() + " of " + fault.target() + ": " + sample;
-                violation(fault, sample, noise(samples))
-                        .ifPresent(limit -> wrong.add(text + "; " + limit));
+                measurement.violation(sample).ifPresent(limit -> wrong.add(text + "; " + limit));
                 if (!sample.isSufficient()) {
                     undecided = Optional.of(text + "; a median needs " + SAMPLES_MIN + " probes");
                 }
@@ -91,35 +135,16 @@ public final class Latency {
                 .orElse(Checkers.nothingChecked(new Verdict.Holds(checked)));
     }
 
-    /// One line for each table.
-    public static List<String> describe(List<Probe> probes, FaultRecord fault) {
-        return samples(probes, fault).stream().map(sample -> "  " + sample).toList();
+    /// Measures those of the faults that bound latency.
+    static List<Measurement> measureAll(List<Probe> probes, List<FaultRecord> faults) {
+        return faults.stream()
+                .filter(fault -> fault.kind().boundsLatency())
+                .map(fault -> measure(probes, fault))
+                .toList();
     }
 
-    /// @return the limit that the sample exceeds
-    private static Optional<String> violation(FaultRecord fault, Sample sample, double noise) {
-        if (fault.kind() == FaultKind.TIMED_RESTART) {
-            long lastedMs =
-                    (fault.healedNanos() - fault.injectedNanos()) / NANOS_PER_MS
-                            - FaultDriver.MEASURED.toMillis();
-            long stallMs = Math.clamp(lastedMs / STALL_PART, STALL_MS_MAX, SLOW_STALL_MS_MAX);
-            if (sample.failures() > 0 || sample.longestMs() > stallMs) {
-                return Optional.of("none may fail or take over " + stallMs + " ms");
-            }
-        }
-        if (sample.failures() > SLOW_FAILURES_MAX) {
-            return Optional.of("at most " + SLOW_FAILURES_MAX + " may fail");
-        }
-        long limitMs = Math.round(RATIO_MAX * noise * median(sample.before())) + FLOOR_MS;
-        return sample.isSufficient() && median(sample.late()) > limitMs
-                ? Optional.of("the late median may be " + limitMs + " ms")
-                : Optional.empty();
-    }
-
-    /// The slowdown of the least affected table.
-    private static double noise(List<Sample> samples) {
-        return Math.clamp(
-                samples.stream().mapToDouble(Sample::slowdown).min().orElse(1), 1, NOISE_MAX);
+    public static Measurement measure(List<Probe> probes, FaultRecord fault) {
+        return new Measurement(fault, samples(probes, fault));
     }
 
     private static List<Sample> samples(List<Probe> probes, FaultRecord fault) {

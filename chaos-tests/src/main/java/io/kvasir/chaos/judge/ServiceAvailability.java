@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /// An availability checker: no partition is unavailable for long while a majority of its replicas
@@ -55,14 +56,29 @@ public final class ServiceAvailability {
                 : new Verdict.Violated(tooLong.getFirst(), tooLong);
     }
 
-    /// Whether some table has served no probe since the fault was healed, and still has time to.
-    public static boolean isRecovering(List<Probe> probes, FaultRecord fault, long nowNanos) {
+    /// The number of faults that began while some table had served no probe since the last healing.
+    public static long duringRecovery(List<Probe> probes, List<FaultRecord> faults) {
+        return faults.stream()
+                .filter(fault -> isRecovering(probes, faults, fault.injectedNanos()))
+                .count();
+    }
+
+    private static boolean isRecovering(List<Probe> probes, List<FaultRecord> faults, long nanos) {
+        OptionalLong healed =
+                faults.stream()
+                        .mapToLong(FaultRecord::healedNanos)
+                        .filter(each -> each < nanos)
+                        .max();
+        if (healed.isEmpty()) {
+            return false;
+        }
         Map<String, Boolean> recovered = new LinkedHashMap<>();
         for (Probe probe : probes) {
-            boolean servedSince = probe.served() && probe.invokedNanos() >= fault.healedNanos();
-            recovered.merge(probe.table(), servedSince, Boolean::logicalOr);
+            boolean between =
+                    healed.getAsLong() < probe.completedNanos() && probe.completedNanos() <= nanos;
+            recovered.merge(probe.table(), probe.served() && between, Boolean::logicalOr);
         }
-        return recovered.containsValue(false) && nowNanos - fault.healedNanos() <= OUTAGE_NANOS_MAX;
+        return recovered.containsValue(false);
     }
 
     /// @return the seconds since the first probe

@@ -2,6 +2,7 @@ package io.kvasir.chaos.report;
 
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.judge.Availability;
+import io.kvasir.chaos.judge.Latency;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder.Ending;
 import io.kvasir.testkit.checker.Verdict;
@@ -51,6 +52,7 @@ final class HtmlPage {
         page.html.append(HEAD.replace("{verdict}", verdict));
         page.summary(verdict);
         page.verdicts();
+        page.latency();
         page.html
                 .append("<h2>Timeline</h2>\n<p>Green: operations completed; red: rejected or of")
                 .append(" unknown outcome; shaded: faults. Latency is logarithmic.</p>\n")
@@ -113,7 +115,10 @@ final class HtmlPage {
                                     : "";
                     String reason =
                             switch (verdict) {
-                                case Verdict.Holds _ -> "";
+                                case Verdict.Holds _ ->
+                                        name.equals("latency")
+                                                ? run.judgement().latencyScope()
+                                                : "";
                                 case Verdict.Undecided(String why) -> why;
                                 case Verdict.Violated(String why, var _) -> why;
                             };
@@ -138,6 +143,13 @@ final class HtmlPage {
                                 .append("</pre>\n");
                     }
                 });
+    }
+
+    private void latency() {
+        html.append("<h2>Latency bounds</h2>\n<p>" + run.judgement().latencyScope() + "</p>\n");
+        for (Latency.Measurement each : run.judgement().latency()) {
+            html.append("<pre>" + escaped(String.join("\n", each.lines())) + "</pre>\n");
+        }
     }
 
     private void faultKinds() {

@@ -1,6 +1,8 @@
 package io.kvasir.chaos.report;
 
+import io.kvasir.chaos.cluster.CpuUse;
 import io.kvasir.chaos.judge.Availability;
+import io.kvasir.chaos.judge.Latency;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder.Ending;
 import io.kvasir.runtime.json.Json;
@@ -8,6 +10,7 @@ import io.kvasir.runtime.json.JsonObject;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The outcome of a run in machine-readable form.
 final class VerdictJson {
@@ -29,6 +32,10 @@ final class VerdictJson {
                 .put("checkers", checkers(run.judgement()))
                 .putAll(counts(OperationCounts.of(run.events())))
                 .putAll(faults(run))
+                .put("latencyJudged", run.judgement().isLatencyJudged())
+                .put(
+                        "latency",
+                        run.judgement().latency().stream().map(VerdictJson::latency).toList())
                 .indentedText();
     }
 
@@ -46,6 +53,27 @@ final class VerdictJson {
             case Verdict.Violated(String reason, List<String> part) ->
                     json.put("reason", reason).put("part", part);
         };
+    }
+
+    private static Json latency(Latency.Measurement measurement) {
+        JsonObject tables = Json.object();
+        for (Latency.Sample sample : measurement.samples()) {
+            tables.put(
+                    sample.table(),
+                    Json.object()
+                            .put("medianBeforeMs", sample.medianBeforeMs())
+                            .put("medianLateMs", sample.medianLateMs())
+                            .put("longestMs", sample.longestMs())
+                            .put("failed", sample.failures())
+                            .putIfPresent("missed", measurement.missedBound(sample)));
+        }
+        Optional<CpuUse> cpu = measurement.fault().cpuBefore();
+        return Json.object()
+                .put("fault", measurement.fault().kind().word())
+                .put("judged", measurement.isJudged())
+                .putIfPresent("cpuIdlePercent", cpu.map(CpuUse::idlePercent))
+                .putIfPresent("cpuServersPercent", cpu.map(CpuUse::serversPercent))
+                .put("tables", tables);
     }
 
     private static JsonObject counts(OperationCounts counts) {

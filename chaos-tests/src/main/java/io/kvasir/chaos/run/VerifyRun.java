@@ -4,6 +4,7 @@ import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.chaos.cluster.MachineCluster;
 import io.kvasir.chaos.cluster.ReplicaSnapshots;
+import io.kvasir.chaos.cluster.WaitNotice;
 import io.kvasir.chaos.fault.FaultDriver;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
@@ -97,7 +98,9 @@ public final class VerifyRun {
                                                 files, files, cluster.controlPlaneAddresses()),
                                 connections::authenticate);
             }
-            cluster.start();
+            try (var _ = new WaitNotice(log, "the servers to start")) {
+                cluster.start();
+            }
             return against(
                     cluster.endpoints(), cluster.controlPlaneAddresses(), Optional.of(cluster));
         } finally {
@@ -131,11 +134,15 @@ public final class VerifyRun {
                                 connections,
                                 core,
                                 recorder)) {
-            requireHealthy(watch);
+            try (var _ = new WaitNotice(log, "a healthy cluster")) {
+                requireHealthy(watch);
+            }
             if (options.upgradeFrom().isPresent() || cluster.isEmpty()) {
                 initialLevel = watch.level();
             }
-            workload.prepare(initialLevel);
+            try (var _ = new WaitNotice(log, "the tables and " + plan.items() + " items")) {
+                workload.prepare(initialLevel);
+            }
             features.ifPresent(all -> workload.prepareUsers(all.users()));
             if (options.topology().machines()) {
                 workload.prepareUsers("{\"users\": {}}");
@@ -225,11 +232,8 @@ public final class VerifyRun {
             long until = System.nanoTime() + options.durationNanos();
             long checked = System.nanoTime();
             while (driver.isPresent() && driver.get().runOne(until)) {
-                if (features.isPresent()) {
-                    awaitService();
-                }
                 if (faults().getLast().kind().boundsLatency()) {
-                    Latency.describe(recorder.probes(), faults().getLast()).forEach(log);
+                    Latency.measure(recorder.probes(), faults().getLast()).lines().forEach(log);
                 } else if (faults().getLast().kind().isTimed()) {
                     log.accept(Failover.describe(recorder.probes(), faults().getLast()));
                 }
@@ -242,15 +246,6 @@ public final class VerifyRun {
                 options.existing().get().awaitStop(until);
             } else {
                 TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
-            }
-        }
-
-        /// With all features, cold servers saturate a small machine. Servers that the next fault
-        /// restarts would take the cores that the others need to recover in time.
-        private void awaitService() throws InterruptedException {
-            FaultRecord last = faults().getLast();
-            while (ServiceAvailability.isRecovering(recorder.probes(), last, System.nanoTime())) {
-                TimeUnit.SECONDS.sleep(1);
             }
         }
 
@@ -283,12 +278,20 @@ public final class VerifyRun {
 
         private Verdicts finish() throws Exception {
             log.accept("workload finished; waiting for the cluster to recover");
-            workload.stop();
+            try (var _ = new WaitNotice(log, "the clients to stop")) {
+                workload.stop();
+            }
             long end = System.nanoTime();
             Optional<String> lacks = healed();
             checkSoFar(lacks);
-            Workload.LastReading read = workload.readAll(lacks.isEmpty());
-            ReplicaSnapshots.Compared replicas = snapshots.atRest();
+            Workload.LastReading read;
+            try (var _ = new WaitNotice(log, "the final reads")) {
+                read = workload.readAll(lacks.isEmpty());
+            }
+            ReplicaSnapshots.Compared replicas;
+            try (var _ = new WaitNotice(log, "the replicas' checksums")) {
+                replicas = snapshots.atRest();
+            }
             // The earlier build's clients use plain text.
             if (upgrade.isPresent() && !options.tlsRollout()) {
                 upgrade.get().letEarlierClientsWork();
@@ -304,6 +307,11 @@ public final class VerifyRun {
             Verdicts judgement = Checkers.judge(evidence);
             RunSummary summary = summary(end, judgement);
             summary.latencies().forEach(log);
+            log.accept(
+                    "%d of %d faults began before every table had served again"
+                            .formatted(
+                                    ServiceAvailability.duringRecovery(recorder.probes(), faults()),
+                                    faults().size()));
             ReportFiles.write(options.report(), summary, evidence.history(), recorder);
             if (cluster.isEmpty()) {
                 workload.removeTables();
@@ -316,10 +324,14 @@ public final class VerifyRun {
             if (stopped.isPresent()) {
                 return stopped;
             }
-            workload.finishBackups();
-            return driver.isPresent()
-                    ? driver.get().awaitWhole(WHOLE_MILLIS_MAX, 0)
-                    : watch.awaitWhole(WHOLE_MILLIS_MAX, 0);
+            try (var _ = new WaitNotice(log, "the last restore and bulk job")) {
+                workload.finishBackups();
+            }
+            try (var _ = new WaitNotice(log, "a healthy cluster")) {
+                return driver.isPresent()
+                        ? driver.get().awaitWhole(WHOLE_MILLIS_MAX, 0)
+                        : watch.awaitWhole(WHOLE_MILLIS_MAX, 0);
+            }
         }
 
         private Checkers.Evidence evidence(

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,6 +41,7 @@ final class BulkClient implements AutoCloseable {
 
     private static final int RESCUES = 40;
     private static final int DELETES_PER_SECOND = 200;
+    private static final long PAUSE_SECONDS = 20;
     private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(3);
     private static final String LOADED = "loaded";
     private static final String KEPT = "kept";
@@ -52,7 +55,7 @@ final class BulkClient implements AutoCloseable {
     private final Polling polling;
     private final Thread thread = Thread.ofVirtual().name("workload-bulk").unstarted(this::run);
     private final Map<Integer, Item> expected = new TreeMap<>();
-    private volatile boolean isFinishing;
+    private final CountDownLatch finishing = new CountDownLatch(1);
     private String checker = PUTS;
     private int round;
 
@@ -81,7 +84,7 @@ final class BulkClient implements AutoCloseable {
 
     /// Waits for the current round. Called after the last fault.
     void finish() throws InterruptedException {
-        isFinishing = true;
+        finishing.countDown();
         if (thread.isAlive() && !thread.join(FINISH_TIMEOUT)) {
             thread.interrupt();
             thread.join();
@@ -102,7 +105,7 @@ final class BulkClient implements AutoCloseable {
                 round++;
                 put();
                 delete();
-            } while (!isFinishing);
+            } while (!finishing.await(PAUSE_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException | IOException | RuntimeException e) {
             recorder.compared(
                     checker, 0, List.of("while waiting for " + polling.waitingFor() + ": " + e));

@@ -14,6 +14,9 @@ final class ClientThreads implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration RELAXED_PAUSE = Duration.ofSeconds(3);
 
+    /// A low rate must not thin out the probes: their pauses would count as outages.
+    private static final Duration PROBE_PAUSE_MAX = Duration.ofMillis(100);
+
     private final long pauseNanosMean;
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> bug = new AtomicReference<>();
@@ -38,10 +41,7 @@ final class ClientThreads implements AutoCloseable {
         try {
             while (!stopping) {
                 step.run();
-                long mean =
-                        relaxed && !(step instanceof ProbeClient)
-                                ? Math.max(pauseNanosMean, RELAXED_PAUSE.toNanos())
-                                : pauseNanosMean;
+                long mean = meanPauseNanos(step);
                 Thread.sleep(Duration.ofNanos((long) (random.nextDouble() * 2 * mean)));
             }
         } catch (InterruptedException e) {
@@ -49,6 +49,13 @@ final class ClientThreads implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             bug.compareAndSet(null, e);
         }
+    }
+
+    private long meanPauseNanos(ClientStep step) {
+        if (step instanceof ProbeClient) {
+            return Math.min(pauseNanosMean, PROBE_PAUSE_MAX.toNanos());
+        }
+        return relaxed ? Math.max(pauseNanosMean, RELAXED_PAUSE.toNanos()) : pauseNanosMean;
     }
 
     /// Waits for every client to finish its current step.

@@ -2,13 +2,16 @@ package io.kvasir.chaos.judge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.chaos.cluster.CpuUse;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.chaos.workload.Recorder.Probe;
 import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.history.History;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +21,7 @@ class LatencyTest {
     private static final long MS = 1_000_000;
 
     private final List<Probe> probes = new ArrayList<>();
+    private CpuUse cpu = new CpuUse(25, 60);
 
     LatencyTest() {
         for (long at = 0; at < 200 * S; at += S / 4) {
@@ -71,12 +75,12 @@ class LatencyTest {
     }
 
     @Test
-    void toleratesBusyMachineWithinBounds() {
+    void toleratesABurstButNoLastingSlowdownOfAllTables() {
         take("abcd", 125, 133, 2_000);
         assertThat(judged(FaultKind.TIMED_STUTTER).holds()).isTrue();
-        take("abcd", 100, 140, 100);
+        take("abcd", 100, 140, 65);
         assertThat(judged(FaultKind.TIMED_STUTTER).holds()).isTrue();
-        take("abcd", 100, 140, 110);
+        take("abcd", 100, 140, 66);
         assertThat(judged(FaultKind.TIMED_STUTTER)).isInstanceOf(Verdict.Violated.class);
     }
 
@@ -111,26 +115,47 @@ class LatencyTest {
     }
 
     @Test
-    void aRestartThatTakesMinutesMayStallForLonger() {
-        var slow =
-                new FaultRecord(
-                        FaultKind.TIMED_RESTART, "all", 35 * S, 200 * S, "", Optional.empty());
-        take("c", 105, 106, 4_900);
-        assertThat(Latency.check(probes, List.of(slow)).holds()).isTrue();
-        take("c", 105, 106, 5_100);
-        assertThat(Latency.check(probes, List.of(slow))).isInstanceOf(Verdict.Violated.class);
+    void stallBoundDoesNotGrowWithTheRestartsDuration() {
+        take("c", 105, 106, 3_000);
+        assertThat(report(FaultKind.TIMED_RESTART, 20, 200).verdicts().get("latency").holds())
+                .isTrue();
+        take("c", 105, 106, 3_001);
+        assertThat(report(FaultKind.TIMED_RESTART, 20, 200).lines())
+                .anyMatch(line -> line.matches("latency VIOLATED: .*none may take over 3000 ms"))
+                .contains("times judged for every fault that bounds latency");
     }
 
     @Test
-    void noRestartMayStallForOverTenSeconds() {
-        var paced =
-                new FaultRecord(
-                        FaultKind.TIMED_RESTART, "all", 35 * S, 800 * S, "", Optional.empty());
-        take("c", 105, 106, 10_100);
-        assertThat(Latency.check(probes, List.of(paced)))
-                .isInstanceOfSatisfying(
-                        Verdict.Violated.class,
-                        violated -> assertThat(violated.reason()).endsWith("over 10000 ms"));
+    void reportsButDoesNotJudgeTimesWithoutSpareCpu() {
+        cpu = new CpuUse(24, 70);
+        take("c", 105, 106, 4_000);
+        Verdicts report = report(FaultKind.TIMED_RESTART, 100, 140);
+
+        assertThat(report.verdicts().get("latency").holds()).isTrue();
+        assertThat(report.isLatencyJudged()).isFalse();
+        assertThat(String.join("\n", report.lines()))
+                .contains(
+                        "24% idle, 70% used by the servers",
+                        "longest 4000 ms, 0 failed; MISSED: none may take over 3000 ms",
+                        "times NOT JUDGED for 1 of 1 faults");
+    }
+
+    @Test
+    void judgesErrorsAndRecoveryWithoutSpareCpu() {
+        cpu = new CpuUse(0, 100);
+        fail("a", 101);
+        assertThat(judged(FaultKind.TIMED_RESTART)).isInstanceOf(Verdict.Violated.class);
+
+        probes.removeIf(probe -> isOf(probe, "b", 100, 150));
+        var verdicts = report(FaultKind.TIMED_RESTART, 100, 140).verdicts();
+        assertThat(verdicts.get("failover")).isInstanceOf(Verdict.Violated.class);
+        assertThat(verdicts.get("service")).isInstanceOf(Verdict.Violated.class);
+    }
+
+    @Test
+    void runWithoutSuchFaultsDoesNotClaimToJudgeLatency() {
+        assertThat(report(FaultKind.TIMED_KILL, 100, 140).isLatencyJudged()).isFalse();
+        assertThat(report(FaultKind.TIMED_STUTTER, 100, 140).isLatencyJudged()).isTrue();
     }
 
     @Test
@@ -169,10 +194,24 @@ class LatencyTest {
         probes.add(new Probe(table, at * S, at * S + MS, false));
     }
 
-    /// Through [Checkers], which selects the faults.
     private Verdict judged(FaultKind kind) {
-        FaultRecord fault = new FaultRecord(kind, "node-1", 100 * S, 140 * S, "", Optional.empty());
-        return Checkers.servers(new Recorder(), probes, List.of(), List.of(fault), Optional.empty())
-                .get("latency");
+        return report(kind, 100, 140).verdicts().get("latency");
+    }
+
+    /// Through [Checkers], which selects the faults.
+    private Verdicts report(FaultKind kind, int from, int to) {
+        FaultRecord fault = new FaultRecord(kind, "node-1", from * S, to * S, "", Optional.empty());
+        Recorder recorder = new Recorder();
+        probes.forEach(recorder::probe);
+        return Checkers.judge(
+                new Checkers.Evidence(
+                        History.of(List.of()),
+                        recorder,
+                        List.of(),
+                        Optional.empty(),
+                        List.of(fault.withCpuBefore(cpu)),
+                        Optional.empty(),
+                        0,
+                        Map.of()));
     }
 }

@@ -36,18 +36,15 @@ class ServiceAvailabilityTest {
     }
 
     @Test
-    void recoveryLastsUntilEveryTableServesOrItsTimeIsUp() {
-        FaultRecord fault = fault(FaultKind.KILL_EVERYTHING, 100, 150);
-        List<Probe> probes = new ArrayList<>();
-        probes.add(new Probe("slow", 90 * S, 91 * S, true));
-        probes.add(new Probe("slow", 151 * S, 155 * S, false));
-        probes.add(new Probe("fast", 155 * S, 156 * S, true));
+    void faultDuringARecoveryIsCountedAndExcusesNothing() {
+        FaultRecord first = fault(FaultKind.KILL_EVERYTHING, 100, 150);
+        FaultRecord second = fault(FaultKind.KILL_CONTROL_PLANES, "control-1", 155, 190);
+        assertThat(judged(outage(100, 195), first, second).holds()).isTrue();
+        assertThat(judged(outage(100, 196), first, second).holds()).isFalse();
 
-        assertThat(ServiceAvailability.isRecovering(probes, fault, 195 * S)).isTrue();
-        assertThat(ServiceAvailability.isRecovering(probes, fault, 196 * S)).isFalse();
-
-        probes.add(new Probe("slow", 156 * S, 157 * S, true));
-        assertThat(ServiceAvailability.isRecovering(probes, fault, 158 * S)).isFalse();
+        List<FaultRecord> both = List.of(first, second);
+        assertThat(ServiceAvailability.duringRecovery(outage(100, 156), both)).isOne();
+        assertThat(ServiceAvailability.duringRecovery(outage(100, 154), both)).isZero();
     }
 
     @Test

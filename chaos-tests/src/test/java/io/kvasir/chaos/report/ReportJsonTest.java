@@ -109,7 +109,9 @@ class ReportJsonTest {
                           },
                           "faultsNotRun" : {
                             "move" : "no spare node"
-                          }
+                          },
+                          "latencyJudged" : false,
+                          "latency" : [ ]
                         }\
                         """);
     }
