@@ -3,6 +3,7 @@ package io.kvasir.bench;
 import io.kvasir.bench.compare.BackfillCommand;
 import io.kvasir.bench.compare.BackupBenchmark;
 import io.kvasir.bench.compare.CompareCommand;
+import io.kvasir.bench.compare.CrashBenchmark;
 import io.kvasir.bench.compare.GrowthCommand;
 import io.kvasir.bench.compare.HotKeyCommand;
 import io.kvasir.bench.compare.LatencyCommand;
@@ -17,6 +18,7 @@ import io.kvasir.bench.compare.TablesBenchmark;
 import io.kvasir.bench.compare.TtlCommand;
 import io.kvasir.bench.compare.VectorBenchmark;
 import io.kvasir.bench.cost.CostCommand;
+
 import picocli.CommandLine.Command;
 
 /// The `kvasir bench` command, which groups the benchmark subcommands.
@@ -37,6 +39,7 @@ import picocli.CommandLine.Command;
             HotKeyCommand.class,
             QueueBenchmark.class,
             CostCommand.class,
+            CrashBenchmark.class,
             TtlCommand.class,
             BackfillCommand.class,
             BackupBenchmark.class,

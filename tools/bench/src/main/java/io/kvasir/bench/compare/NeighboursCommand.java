@@ -5,26 +5,20 @@ import io.kvasir.bench.compare.Neighbours.Figures;
 import io.kvasir.bench.compare.Neighbours.Grpc;
 import io.kvasir.bench.compare.Neighbours.Neighbour;
 import io.kvasir.bench.servers.KvasirServers;
-import io.kvasir.bench.servers.Variant;
 import io.kvasir.bench.store.DynamoDbHttpStore;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.launcher.ServerProcess;
-import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.runtime.port.LoopbackPorts;
-import java.nio.file.Path;
-import java.security.SecureRandom;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.DoubleSupplier;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /// The command that measures how well small requests are isolated from large ones.
 @Command(
@@ -67,15 +61,7 @@ public final class NeighboursCommand implements Callable<Integer> {
             description = "The quiet table's requests per second (default: 300).")
     private int rate = 300;
 
-    @Option(
-            names = "--variant",
-            paramLabel = "NAME=CHANGES",
-            description =
-                    "A further cluster to measure, with other settings (\"off=router.queue-delay-max=0s\")"
-                            + " or from another distribution (\"old=build=DIR\"); may be repeated.")
-    private Map<String, String> variants = new LinkedHashMap<>();
-
-    @Mixin private WorkDirectory directory = new WorkDirectory();
+    @Mixin private VariantClusters clusters = new VariantClusters();
 
     public NeighboursCommand(Screen screen) {
         this.screen = screen;
@@ -87,31 +73,8 @@ public final class NeighboursCommand implements Callable<Integer> {
         OverloadCommand.require("warm-up", warmUp, SECONDS_MAX);
         OverloadCommand.require("callers", callers, Neighbours.SEGMENTS);
         OverloadCommand.require("rate", rate, RATE_MAX);
-        List<Variant> clusters = clusters();
-        screen.out().println(HEADER);
-        for (Variant variant : clusters) {
-            Path place = directory.path("kvasir-neighbours");
-            KvasirServers servers =
-                    new KvasirServers(
-                            place, new LoopbackPorts(new SecureRandom()), variant.inProduction());
-            String name = variant.name().isEmpty() ? "default" : variant.name();
-            directory.during(place, servers::stop, servers::checkRunning, () -> run(name, servers));
-        }
+        clusters.measure("neighbours", () -> screen.out().println(HEADER), this::run);
         return 0;
-    }
-
-    private List<Variant> clusters() {
-        List<Variant> all = new ArrayList<>(List.of(Variant.PLAIN));
-        try {
-            variants.forEach((name, changes) -> all.add(Variant.of(name, changes)));
-        } catch (IllegalArgumentException e) {
-            throw new InvalidArgumentException(String.valueOf(e.getMessage()));
-        }
-        if (all.stream().anyMatch(Variant::tls)) {
-            throw new InvalidArgumentException(
-                    "a variant of this benchmark cannot have tls or users");
-        }
-        return all;
     }
 
     private void run(String cluster, KvasirServers servers) throws InterruptedException {

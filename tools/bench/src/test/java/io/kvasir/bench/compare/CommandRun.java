@@ -52,6 +52,10 @@ final class CommandRun {
         return results;
     }
 
+    String output() {
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
     String errors() {
         return err.toString(StandardCharsets.UTF_8);
     }
