@@ -78,7 +78,7 @@ stop_load() {
 found() {
   step "start one machine"
   start 1 "$@"
-  started 1
+  healthy 1
   on 1 table create Load -p id
   on 1 machine names db.example.net
   on 1 machine token >"$folder/token"

@@ -53,9 +53,13 @@ public final class HealthCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "--wait is " + waitSeconds + "; it must be at least 0");
         }
+        Deadline end = Deadline.after(waitSeconds, TimeUnit.SECONDS);
+        if (waitSeconds > 0) {
+            connection.awaitMachine(Duration.ofSeconds(waitSeconds));
+        }
         HealthReport report;
         try (KvasirClient client = connection.open()) {
-            report = await(client);
+            report = await(client, end);
         }
         screen.out().println(output.isJson() ? MessageJson.of(report) : text(report));
         return switch (report.getVerdict()) {
@@ -65,8 +69,7 @@ public final class HealthCommand implements Callable<Integer> {
         };
     }
 
-    private HealthReport await(KvasirClient client) throws InterruptedException {
-        Deadline end = Deadline.after(waitSeconds, TimeUnit.SECONDS);
+    private HealthReport await(KvasirClient client, Deadline end) throws InterruptedException {
         while (true) {
             try {
                 HealthReport report = client.admin().health();

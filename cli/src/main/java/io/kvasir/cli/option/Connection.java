@@ -6,6 +6,7 @@ import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.Endpoints;
 import io.kvasir.launcher.machine.MachineDirectory;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.lifecycle.Polling;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
@@ -38,6 +39,11 @@ public final class Connection {
     private static final int PROBE_MILLIS = 1500;
 
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /// The time that a `kvasir start` in the background may need to lock its directory.
+    private static final Duration LAUNCH_MAX = Duration.ofSeconds(5);
+
     private static final String ENDPOINT_DEFAULT = "127.0.0.1:7400";
     private static final String WHAT_TO_DO =
             "Start a cluster with: kvasir dev, or pass a router's gRPC address with --endpoint";
@@ -80,7 +86,13 @@ public final class Connection {
     }
 
     /// The cluster that a command connects to.
-    record Destination(List<String> endpoints, ClientSecurity security) {}
+    ///
+    /// @param isFallback whether nothing named the endpoints
+    record Destination(List<String> endpoints, ClientSecurity security, boolean isFallback) {
+        Destination(List<String> endpoints, ClientSecurity security) {
+            this(endpoints, security, false);
+        }
+    }
 
     /// Flags come first. A named context then replaces the environment. The current context applies
     /// only if it supplies the endpoints, so that its secret goes to no other server.
@@ -106,7 +118,35 @@ public final class Connection {
         }
         return new Destination(
                 split(name.map(contexts::endpoints).orElse(ENDPOINT_DEFAULT)),
-                name.map(contexts::security).map(security::or).orElse(security));
+                name.map(contexts::security).map(security::or).orElse(security),
+                name.isEmpty());
+    }
+
+    /// Waits while `kvasir start` is starting on this machine, unless another cluster was named.
+    ///
+    /// @throws NoClusterException if it is still starting after that time
+    public void awaitMachine(Duration timeout) {
+        awaitMachine(System.getenv(), Contexts::ofUser, timeout);
+    }
+
+    void awaitMachine(
+            Map<String, String> environment, Supplier<Contexts> stored, Duration timeout) {
+        Destination destination = destination(environment, stored);
+        if (!destination.isFallback()) {
+            return;
+        }
+        MachineDirectory machine = MachineDirectory.usual(environment);
+        if (timeoutSeconds == null && !screen.isErrTerminal()) {
+            Polling.until(
+                    () -> machine.isStarting() || !areAbsent(destination.endpoints()),
+                    POLL,
+                    LAUNCH_MAX);
+        }
+        if (!Polling.until(() -> !machine.isStarting(), POLL, timeout)) {
+            throw new NoClusterException(
+                    "the machine in %s is still starting after %d s; see its log"
+                            .formatted(machine.path(), timeout.toSeconds()));
+        }
     }
 
     private static List<String> split(String endpoints) {
@@ -129,6 +169,7 @@ public final class Connection {
         if (!screen.isErrTerminal()) {
             return open(TIMEOUT_DEFAULT);
         }
+        awaitMachine(TIMEOUT_DEFAULT);
         Destination destination = destination(System.getenv(), Contexts::ofUser);
         List<String> endpoints = destination.endpoints();
         if (areAbsent(endpoints)) {
@@ -140,6 +181,7 @@ public final class Connection {
 
     /// Opens a client with a timeout chosen by the command.
     public KvasirClient open(Duration timeout) {
+        awaitMachine(timeout);
         Destination destination = destination(System.getenv(), Contexts::ofUser);
         List<String> endpoints = destination.endpoints();
         if (areAbsent(endpoints)) {

@@ -1,12 +1,17 @@
 package io.kvasir.cli.option;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.cli.option.ClientSecurity.Part;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.transport.Credentials;
+import io.kvasir.launcher.DirectoryLock;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +65,28 @@ class ConnectionTest {
                 .hasMessageContaining("expected true or false");
         assertThatThrownBy(() -> security(Map.of(), "--context=liv"))
                 .hasMessageContaining("no context is named");
+    }
+
+    @Test
+    void waitsOnlyForAStartingMachineThatWouldBeItsDestination() throws IOException {
+        Path machine = Files.createDirectory(directory.resolve("machine"));
+        try (var _ = DirectoryLock.take(machine)) {
+            assertThatThrownBy(() -> awaitMachine(machine, "--timeout=1"))
+                    .isInstanceOf(NoClusterException.class)
+                    .hasMessageContaining("still starting");
+            assertThatNoException()
+                    .isThrownBy(() -> awaitMachine(machine, "--endpoint=r2.example:7400"));
+        }
+        assertThatNoException().isThrownBy(() -> awaitMachine(machine, "--timeout=1"));
+    }
+
+    private void awaitMachine(Path machine, String option) {
+        Connection connection = new Connection(Screen.plain(System.out, System.err));
+        new CommandLine(connection).parseArgs(option);
+        connection.awaitMachine(
+                Map.of("KVASIR_DATA", machine.toString()),
+                () -> Contexts.in(directory.resolve("no-contexts")),
+                Duration.ZERO);
     }
 
     private Contexts contexts() {

@@ -3,12 +3,19 @@ package io.kvasir.launcher;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /// An exclusive lock on a data directory. The operating system releases it when the process exits
 /// for any reason.
 public final class DirectoryLock implements AutoCloseable {
+    private static final String FILE = "lock";
+
+    // The holder locks two bytes. Probes use only the second, so they cannot make a start fail.
+    private static final long OWNED_BYTE = 0;
+    private static final long PROBED_BYTE = 1;
+
     private final FileChannel channel;
 
     private DirectoryLock(FileChannel channel) {
@@ -19,17 +26,30 @@ public final class DirectoryLock implements AutoCloseable {
     public static DirectoryLock take(Path directory) throws IOException {
         FileChannel channel =
                 FileChannel.open(
-                        directory.resolve("lock"),
+                        directory.resolve(FILE),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
-        if (channel.tryLock() == null) {
+        if (channel.tryLock(OWNED_BYTE, 1, false) == null) {
             channel.close();
             throw new InvalidArgumentException(
                     "another process is using the data directory "
                             + directory
                             + "; stop it, or use another --data directory");
         }
+        channel.lock(PROBED_BYTE, 1, false);
         return new DirectoryLock(channel);
+    }
+
+    /// Whether a process holds the lock; false if the directory cannot be read. The holder itself
+    /// must not call this, because closing any channel of a file releases a process's locks on it.
+    public static boolean isTaken(Path directory) {
+        try (FileChannel probe = FileChannel.open(directory.resolve(FILE))) {
+            return probe.tryLock(PROBED_BYTE, 1, true) == null;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Override

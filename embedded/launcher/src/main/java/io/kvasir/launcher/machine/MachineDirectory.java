@@ -259,6 +259,11 @@ public record MachineDirectory(Path path) {
         return Optional.of(ENDPOINT).filter(this::has).map(this::text);
     }
 
+    /// Whether a process uses the directory, but its router does not serve.
+    public boolean isStarting() {
+        return !has(ENDPOINT) && DirectoryLock.isTaken(path);
+    }
+
     public Path ownerKeyFile() {
         return file(OWNER);
     }
