@@ -190,7 +190,7 @@ If it was compromised, also check the members, users and settings for additions.
                 screen.out()
                         .println(
                                 id
-                                        + " is removed, and all join tokens are revoked. The members are "
+                                        + " is removed, and the join tokens from before that are revoked. The members are "
                                         + members(after, _ -> true)
                                         + ".");
                 screen.out().print(AFTER_REMOVAL);

@@ -137,10 +137,14 @@ public record Fleet(
         return Optional.empty();
     }
 
-    /// During a move, the assignment already lacks the source.
+    /// During a move, the assignment already lacks the source, and only a leader reports members.
     private boolean mayHold(Machine machine, PartitionEntry entry) {
         return entry.isOn(node(machine))
                 || factor() == 1
+                || snapshot.observed()
+                        .report(node(machine))
+                        .map(last -> last.byPartition().containsKey(entry.id()))
+                        .orElse(true)
                 || snapshot.observed()
                         .group(entry.id())
                         .filter(last -> last.hasMemberOn(node(machine)))
@@ -166,11 +170,15 @@ public record Fleet(
             dependenceOn(machine).ifPresent(reason -> reject(id, reason));
             return registry.revoking(machine);
         }
-        long others = available().stream().filter(each -> !each.equals(machine)).count();
+        long others =
+                available().stream()
+                        .filter(each -> !each.equals(machine))
+                        .filter(each -> !snapshot.state().draining().contains(node(each)))
+                        .count();
         if (others < factor()) {
             reject(
                     id,
-                    "the data needs %d other running machines, and there are %d; join one first"
+                    "the data needs %d other running machines that are not drained, and there are %d; join one first"
                             .formatted(factor(), others));
         }
         return registry.with(machine.toBuilder().setState(State.LEAVING));

@@ -22,6 +22,9 @@ public final class FleetPlanner {
         record Vote(String id, boolean adds) implements Step {}
     }
 
+    /// A control plane does not start with more peers.
+    private static final int APPOINTED_MAX = 7;
+
     private final Fleet fleet;
     private final List<String> silent;
     private final List<Step> steps = new ArrayList<>();
@@ -86,7 +89,7 @@ public final class FleetPlanner {
             return;
         }
         if (staying.size() < wanted) {
-            appoint(staying);
+            findSuccessor(staying);
         }
         // Two voters are less available than one, so a sole voter waits for both others.
         if (fleet.voters().size() > 1 || ready.size() >= Math.min(wanted, Fleet.REPLICATED)) {
@@ -109,19 +112,31 @@ public final class FleetPlanner {
                 : isOverdue || (fleet.isDead(machine) && !fleet.runsControlPlane(machine));
     }
 
-    private void appoint(List<Machine> staying) {
+    private void findSuccessor(List<Machine> staying) {
         List<String> zones = staying.stream().map(this::zone).toList();
         fleet.available().stream()
                 .filter(each -> each.getAppointment() == 0 && !fleet.votes(each))
                 .min(
                         Comparator.comparingInt(Machine::getAppointments)
                                 .thenComparingInt(each -> Collections.frequency(zones, zone(each))))
-                .ifPresent(each ->
-                        store(
-                                each.toBuilder()
-                                        .setAppointments(each.getAppointments() + 1)
-                                        .setAppointment(fleet.registry().version() + 1),
-                                "starts a control plane"));
+                .ifPresent(each -> appoint(each, staying));
+    }
+
+    /// At the limit, one predecessor goes first, once all earlier changes are complete.
+    private void appoint(Machine machine, List<Machine> staying) {
+        List<Machine> appointed = fleet.machines(each -> each.getAppointment() > 0);
+        if (appointed.size() < APPOINTED_MAX) {
+            store(
+                    machine.toBuilder()
+                            .setAppointments(machine.getAppointments() + 1)
+                            .setAppointment(fleet.registry().version() + 1),
+                    "starts a control plane");
+        } else if (appointed.stream().allMatch(each -> isAppointed(each) && fleet.votes(each))) {
+            appointed.stream()
+                    .filter(each -> !staying.contains(each))
+                    .min(Comparator.comparing(fleet::runsControlPlane))
+                    .ifPresent(this::retire);
+        }
     }
 
     private String zone(Machine machine) {

@@ -75,8 +75,12 @@ public final class JoinTokens {
                         .setCluster(members.getCluster())
                         .setAuthority(authority(members))
                         .setSecret(ByteString.copyFrom(secret));
-        fleet.machines(Fleet::isActive).stream()
-                .sorted(Comparator.comparing(each -> !fleet.isAlive(each)))
+        // A leaving machine may be the only one that can admit its successor.
+        fleet.machines(Fleet::isMember).stream()
+                .sorted(
+                        Comparator.comparing(fleet::isAlive)
+                                .thenComparing(Fleet::isActive)
+                                .reversed())
                 .limit(CONTACTS_MAX)
                 .forEach(each ->
                         token.addContactsBuilder()

@@ -1,27 +1,37 @@
 package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.health.Observed;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.FleetPlanner;
 import io.kvasir.control.machine.FleetPlanner.Step;
 import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
+import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.Registry;
 import io.kvasir.control.state.StateCodec;
 import io.kvasir.control.state.StateRecord;
 import io.kvasir.model.cluster.Node;
+import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.MachineStatus.State;
+import io.kvasir.replication.ReplicaStatus.Role;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of growth, replacement and removal, with machines that follow each step at once.
@@ -135,6 +145,55 @@ class FleetPlannerTest {
                 .hasMessageContaining("p1 has no quorum");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keepsTheSourceOfAMoveWhileItsPartitionHasNoLeader(boolean hasReported) {
+        grow(3);
+        cluster.assign(0, 1, 2);
+        store(fleet().removing("n3", false));
+        step();
+        Fleet leaderless =
+                withoutLeaders(hasReported ? List.of(report(3, cluster.first())) : List.of());
+        assertThatThrownBy(() -> leaderless.removing("n3", true))
+                .hasMessageContaining("may need its copy");
+        assertThat(FleetPlanner.plan(leaderless, overdue)).isEmpty();
+        assertThatCode(() -> withoutLeaders(List.of(report(3))).removing("n3", true))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aDrainedNodeIsNoSpare() {
+        grow(3);
+        cluster.submit(new Command.MarkNode(cluster.node(3), true));
+        assertThatThrownBy(() -> fleet().removing("n1", false))
+                .hasMessageContaining("join one first");
+    }
+
+    @Test
+    void aLeavingMachineAdmitsItsSuccessor() {
+        grow(1);
+        store(fleet().removing("n0", false));
+        kill(1);
+        store(fleet().removing("n1", false));
+        assertThat(JoinTokens.parse(JoinTokens.text(fleet(), new byte[24])).getContactsList())
+                .map(JoinToken.Contact::getAddress)
+                .containsExactly("n0:0");
+        grow(1);
+        assertThat(voters).containsExactly("n2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5,3", "7,1"})
+    void replacesManyVotersWithinTheLimitOfControlPlanes(int factor, int leaving) {
+        grow(factor + leaving - 1);
+        cluster.submit(new Command.RaiseReplicationFactor(factor));
+        settle();
+        List<String> removed = List.copyOf(voters.subList(0, leaving));
+        removed.forEach(id -> store(fleet().removing(id, false)));
+        settle();
+        assertThat(voters).hasSize(factor).doesNotContainAnyElementsOf(removed);
+    }
+
     @Test
     void twoOperatorsCannotBothRemoveTheSpareMachine() {
         grow(3);
@@ -176,7 +235,9 @@ class FleetPlannerTest {
                                     next.getMembersBuilder()
                                             .addMachinesBuilder()
                                             .setId("n" + cluster.size())
-                                            .setState(State.ACTIVE)));
+                                            .setState(State.ACTIVE)
+                                            .getAddressBuilder()
+                                            .setHost("n" + cluster.size())));
             cluster.addNodes(1, "");
         }
     }
@@ -214,6 +275,33 @@ class FleetPlannerTest {
         assertThat(2 * voters.stream().filter(fleet().running()::contains).count())
                 .as("a quorum runs")
                 .isGreaterThan(voters.size());
+        assertThat(registry().machines())
+                .filteredOn(each -> each.getAppointment() > 0)
+                .as("a control plane rejects more peers")
+                .hasSizeLessThanOrEqualTo(7);
+    }
+
+    /// The fleet with only these last reports, which are from long ago.
+    private Fleet withoutLeaders(List<NodeReport> reports) {
+        ClusterSnapshot now = cluster.snapshot();
+        Observed observed = Observed.since(0);
+        for (NodeReport report : reports) {
+            observed = observed.with(report);
+        }
+        return new Fleet(
+                registry(),
+                new ClusterSnapshot(
+                        now.state(), observed, now.nowNanos(), now.silenceMax(), now.now()),
+                voters,
+                voters);
+    }
+
+    private NodeReport report(int index, PartitionEntry... followed) {
+        return NodeReport.of(
+                cluster.state().node(cluster.node(index)).orElseThrow(),
+                0,
+                Stream.of(followed).map(each -> cluster.report(each, Role.FOLLOWER)).toList(),
+                NodeCapacity.UNKNOWN);
     }
 
     private Fleet fleet() {
