@@ -4,17 +4,28 @@ import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
 import io.kvasir.replication.ratis.leader.StreamLogAppender;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/// Ratis's gRPC transport with Kvasir's log appender, which observes follower responses. Ratis
-/// instantiates it by class name.
+/// Ratis's gRPC transport with Kvasir's log appender, which observes follower responses, and
+/// Kvasir's TLS. Ratis instantiates it by class name.
 public final class KvasirRpcType implements RpcType {
+    private static final String TLS = "kvasir.outgoing.tls";
+
+    /// Sets the TLS of outgoing connections. [PeerGuard] sets that of incoming ones.
+    static void setTls(Parameters parameters, SslContext tls) {
+        parameters.put(TLS, tls, SslContext.class);
+    }
+
     @Override
     public String name() {
         return KvasirRpcType.class.getName();
@@ -26,8 +37,20 @@ public final class KvasirRpcType implements RpcType {
     }
 
     private static final class TappedFactory extends GrpcFactory {
+        private final Parameters parameters;
+
         TappedFactory(Parameters parameters) {
             super(parameters);
+            this.parameters = parameters;
+        }
+
+        @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            return GrpcServicesImpl.newBuilder()
+                    .setServer(server)
+                    .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
+                    .setServerSslContextForClient(parameters.get(TLS, SslContext.class))
+                    .build();
         }
 
         @Override

@@ -257,7 +257,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                 parameters,
                 new PeerGuard(
                         config, running::get, gate, this::raft, promises, channels, blocking));
-        channels.outgoingTls().ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
+        channels.outgoingTls().ifPresent(tls -> KvasirRpcType.setTls(parameters, tls));
         return parameters;
     }
 

@@ -1,17 +1,13 @@
 package io.kvasir.replication.ratis.transport;
 
 import io.kvasir.replication.log.BatchingExecutor;
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -35,16 +31,13 @@ public final class PeerChannels implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
     private final Optional<PeerNegotiator> incoming;
-    private final Optional<GrpcTlsConfig> outgoing;
     private final @Nullable SslContext tls;
     private final EventLoopGroup threads;
     private final Executor tasks;
 
     public PeerChannels(@Nullable PeerTls tls) {
         this.incoming = Optional.ofNullable(tls).map(PeerNegotiator::new);
-        this.outgoing =
-                Optional.ofNullable(tls).filter(PeerTls::dials).map(PeerNegotiator::ratisConfig);
-        this.tls = outgoing.map(GrpcUtil::buildSslContextForClient).orElse(null);
+        this.tls = tls != null && tls.dials() ? incoming.orElseThrow().outgoing() : null;
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         ThreadFactory factory = new DefaultThreadFactory("raft-network", true);
         this.threads =
@@ -54,9 +47,9 @@ public final class PeerChannels implements AutoCloseable {
         this.tasks = new BatchingExecutor(threads);
     }
 
-    /// The TLS for Ratis's own connections, which carry votes and snapshot notifications.
-    public Optional<GrpcTlsConfig> outgoingTls() {
-        return outgoing;
+    /// The TLS for Ratis's own connections, which carry votes and leadership transfers.
+    public Optional<SslContext> outgoingTls() {
+        return Optional.ofNullable(tls);
     }
 
     public NettyServerBuilder serve(NettyServerBuilder server) {
@@ -95,19 +88,11 @@ public final class PeerChannels implements AutoCloseable {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(address)
                         .eventLoopGroup(thread)
-                        .channelFactory(this::socket, InetSocketAddress.class)
+                        .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
                         .proxyDetector(_ -> null)
                         .disableRetry()
                         .directExecutor();
         return tls == null ? builder.usePlaintext() : builder.sslContext(tls);
-    }
-
-    private Channel socket() {
-        Channel socket = EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
-        if (tls != null) {
-            incoming.orElseThrow().trackOutgoing(socket);
-        }
-        return socket;
     }
 
     /// Call after all users of the threads are closed.

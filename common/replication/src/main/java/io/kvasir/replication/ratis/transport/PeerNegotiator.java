@@ -3,6 +3,7 @@ package io.kvasir.replication.ratis.transport;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLEngine;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -14,12 +15,14 @@ import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
-import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.SingleThreadEventLoop;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.DelegatingSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
+import org.apache.ratis.thirdparty.io.netty.util.internal.ThreadExecutorMap;
 
 /// A protocol negotiator that distinguishes TLS from plain text by a connection's first byte. Both
 /// share the Raft port, because its address is stored in the logs. Ratis shades its gRPC and Netty,
@@ -41,7 +44,7 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     }
 
     /// Selects the JDK's TLS, so that all ports support the same keys and platforms.
-    static GrpcTlsConfig ratisConfig(PeerTls tls) {
+    private static GrpcTlsConfig ratisConfig(PeerTls tls) {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(tls.key())
                 .setTrustManager(tls.trust())
@@ -80,26 +83,31 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         var _ = channel.closeFuture().addListener(_ -> forget.run());
     }
 
-    /// Reports a new outgoing connection once its handshake has ended.
-    void trackOutgoing(Channel channel) {
-        channel.pipeline()
-                .addFirst(
-                        new ChannelInboundHandlerAdapter() {
-                            @Override
-                            public void channelRead(ChannelHandlerContext context, Object message) {
-                                var _ =
-                                        context.pipeline()
-                                                .get(SslHandler.class)
-                                                .handshakeFuture()
-                                                .addListener(done -> {
-                                                    if (done.isSuccess()) {
-                                                        track(channel);
-                                                    }
-                                                });
-                                context.pipeline().remove(this);
-                                context.fireChannelRead(message);
-                            }
-                        });
+    /// The TLS of outgoing connections, which reports each once its handshake has ended.
+    SslContext outgoing() {
+        return new DelegatingSslContext(GrpcUtil.buildSslContextForClient(ratisConfig(tls))) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                // Ratis hides its channels, but gRPC creates each engine on its channel's thread.
+                var thread = (SingleThreadEventLoop) ThreadExecutorMap.currentExecutor();
+                thread.execute(() ->
+                        thread.registeredChannelsIterator()
+                                .forEachRemaining(channel -> trackIfUses(channel, engine)));
+            }
+        };
+    }
+
+    private void trackIfUses(Channel channel, SSLEngine engine) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler != null && handler.engine().equals(engine)) {
+            var _ =
+                    handler.handshakeFuture()
+                            .addListener(done -> {
+                                if (done.isSuccess()) {
+                                    track(channel);
+                                }
+                            });
+        }
     }
 
     private final class Detector extends ByteToMessageDecoder {
