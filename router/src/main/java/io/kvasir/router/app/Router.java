@@ -247,7 +247,7 @@ public final class Router implements AutoCloseable {
         ConsoleLink console = parts.add(new ConsoleLink(config.security().hasUsers()));
 
         core.connect(shared.tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
-        RpcServer grpc = startGrpc(shared, own, console, parts);
+        RpcServer grpc = startGrpc(shared, host, own, console, parts);
         ServerHost.HttpPort http = parts.add(startAdmin(shared, host, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
@@ -301,7 +301,11 @@ public final class Router implements AutoCloseable {
     }
 
     private static RpcServer startGrpc(
-            Shared shared, InspectionService own, ConsoleLink console, Closing parts) {
+            Shared shared,
+            ServerHost host,
+            InspectionService own,
+            ConsoleLink console,
+            Closing parts) {
         RouterConfig config = shared.config;
         RoutingCore core = shared.core;
         CallDispatcher dispatcher =
@@ -329,8 +333,6 @@ public final class Router implements AutoCloseable {
                         new ConfigurationService(shared.editor(), dispatcher),
                         new MachinesProxy(core, dispatcher),
                         new ClusterProxy(core, dispatcher));
-        List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
-        interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
         Stream<BindableService> guarded =
                 Stream.concat(services, shared.jobs.grpc(dispatcher, shared.operations()))
                         .map(shared::served)
@@ -343,7 +345,7 @@ public final class Router implements AutoCloseable {
                         config.host(),
                         config.grpcPort(),
                         Stream.concat(guarded, Stream.of(sessions)).toList(),
-                        interceptors,
+                        interceptors(shared, host),
                         DataService.NEVER_BLOCKING,
                         config.grpcConnectionAge(),
                         shared.tls.grpc());
@@ -351,6 +353,18 @@ public final class Router implements AutoCloseable {
         parts.add(dataService);
         parts.add(changes);
         return grpc;
+    }
+
+    /// Only a separate router serves gRPC's health and reflection to anyone.
+    private static List<ServerInterceptor> interceptors(Shared shared, ServerHost host) {
+        List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
+        interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
+        if (host.memberTls().isPresent()) {
+            interceptors.add(
+                    new AccessInterceptor(shared.access.orElseThrow(), shared.metrics)
+                            .forStandardServices());
+        }
+        return interceptors;
     }
 
     static DataPlane guarded(RouterConfig config, DataPlane data) {

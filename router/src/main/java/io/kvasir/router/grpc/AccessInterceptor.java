@@ -52,6 +52,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                     "the session expired during the call; call again with new credentials");
 
     private static final String API = "grpc";
+    private static final String STANDARD_PACKAGE = "grpc.";
     private static final MethodRules RULES = new MethodRules();
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -68,13 +69,42 @@ public final class AccessInterceptor implements ServerInterceptor {
         return () -> ServerInterceptors.intercept(service, this);
     }
 
+    /// An interceptor for the whole server that admits only callers with valid credentials to
+    /// gRPC's health and reflection services. They need no permission.
+    public ServerInterceptor forStandardServices() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                boolean isAdmitted =
+                        !call.getMethodDescriptor().getFullMethodName().startsWith(STANDARD_PACKAGE)
+                                || authenticates(call, headers.get(AUTHORIZATION));
+                return isAdmitted ? next.startCall(call, headers) : new ServerCall.Listener<>() {};
+            }
+        };
+    }
+
+    private boolean authenticates(ServerCall<?, ?> call, @Nullable String authorization) {
+        return new GuardedCall<>(call, guards(peer(call), authorization))
+                .passes(_ -> {
+                    if (authorization == null) {
+                        throw new RequestFailedException(
+                                ErrorCode.UNAUTHENTICATED,
+                                "health and reflection need an access key; probes can use /readyz on the HTTP port");
+                    }
+                });
+    }
+
+    private static RemoteEnd peer(ServerCall<?, ?> call) {
+        return RemoteEnd.of(
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null);
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        RemoteEnd peer =
-                RemoteEnd.of(
-                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null);
+        RemoteEnd peer = peer(call);
         @Nullable String authorization = headers.get(AUTHORIZATION);
         @Nullable ConsoleCall console = call.getAttributes().get(CONSOLE);
         Function<String, RequestGuard> guards =

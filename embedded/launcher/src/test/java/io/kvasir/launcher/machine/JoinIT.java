@@ -1,14 +1,27 @@
 package io.kvasir.launcher.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.launcher.machine.MachineSettings.Port;
@@ -42,6 +55,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -194,6 +208,17 @@ class JoinIT {
     }
 
     @Test
+    void leavesAJoinersOtherDataAlone() throws Exception {
+        int before = list().getMachinesCount();
+        MachineDirectory directory = newMachine(Duration.ZERO).directory();
+        Files.createDirectory(directory.node());
+        assertThatThrownBy(() -> RunningMachine.start(directory, Map.of(), Optional.of(token(60))))
+                .hasMessageContaining("has other data (node)");
+        assertThat(directory.names()).containsExactly("node");
+        assertThat(list().getMachinesCount()).isEqualTo(before);
+    }
+
+    @Test
     void aMemberKeepsItsAddress() throws Exception {
         assertThatThrownBy(() ->
                         MachineSettings.resolve(
@@ -274,6 +299,43 @@ class JoinIT {
                         MachinesGrpc.newBlockingStub(channel)
                                 .listMachines(ListMachinesRequest.getDefaultInstance()))
                 .hasMessage("UNAUTHENTICATED");
+    }
+
+    @Test
+    void grpcHealthAndReflectionNeedAKey() {
+        ManagedChannel channel = connect(Port.GRPC, tls(founder));
+        String owner = founder.ownerKey().getKey() + ":";
+        for (Channel stranger : List.of(channel, withKey(channel, owner + "wrong"))) {
+            assertThatThrownBy(() -> health(stranger)).hasMessageStartingWith("UNAUTHENTICATED");
+            assertThatThrownBy(() -> services(stranger)).hasMessageStartingWith("UNAUTHENTICATED");
+        }
+        Channel user = withKey(channel, owner + founder.ownerKey().getValue());
+        await().atMost(TIMEOUT).until(() -> health(user) == ServingStatus.SERVING);
+        assertThatCode(() -> services(user)).doesNotThrowAnyException();
+    }
+
+    private static ServingStatus health(Channel channel) {
+        return HealthGrpc.newBlockingStub(channel)
+                .check(HealthCheckRequest.getDefaultInstance())
+                .getStatus();
+    }
+
+    private static void services(Channel channel) {
+        var _ =
+                ClientCalls.blockingUnaryCall(
+                        channel,
+                        ServerReflectionGrpc.getServerReflectionInfoMethod(),
+                        CallOptions.DEFAULT,
+                        ServerReflectionRequest.newBuilder().setListServices("").build());
+    }
+
+    private static Channel withKey(Channel channel, String idAndSecret) {
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Basic " + Base64.getEncoder().encodeToString(idAndSecret.getBytes(UTF_8)));
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private static void awaitState(ManagedChannel channel, ConnectivityState state) {
