@@ -2,6 +2,7 @@ package io.kvasir.launcher.machine;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.JoinToken;
+import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -69,13 +70,29 @@ final class HostAddress {
     /// A host cannot be corrected later, so a typing error must not get into the cluster.
     static void requireOwn(String host) throws SocketException {
         InetAddress address = new InetSocketAddress(host, 0).getAddress();
-        if (address == null
-                || !(address.isLoopbackAddress()
-                        || NetworkInterface.getByInetAddress(address) != null)) {
+        if (address == null || !isOwn(address)) {
             throw new InvalidArgumentException(
                     "--host "
                             + host
                             + " is not an address of this machine; if it is forwarded here, add --bind 0.0.0.0");
         }
+    }
+
+    /// A member at another address would be unreachable, and a copy of one would vote in its name.
+    /// A name that does not resolve passes, so that an outage of DNS keeps no member down.
+    ///
+    /// @throws IOException because a later start may succeed, once the network is up
+    static void requireStillOwn(String host) throws IOException {
+        InetAddress address = new InetSocketAddress(host, 0).getAddress();
+        if (address != null && !isOwn(address)) {
+            throw new IOException(
+                    "the cluster knows this directory's machine as "
+                            + host
+                            + ", which is not an address of this machine; restore the address, or remove the machine and join with an empty directory");
+        }
+    }
+
+    private static boolean isOwn(InetAddress address) throws SocketException {
+        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 }

@@ -151,6 +151,8 @@ public record MachineDirectory(Path path) {
             }
             Files.createDirectories(path.resolveSibling(""));
             Files.createSymbolicLink(path, other.path);
+            // Without the link, the next start would found another cluster.
+            DurableFiles.syncDirectory(path.resolveSibling(""));
             return true;
         } catch (IOException e) {
             return false;

@@ -129,7 +129,7 @@ public final class MachineSettings {
         }
     }
 
-    private void requireUnchanged(Map<String, String> flags) {
+    private void requireUnchanged(Map<String, String> flags) throws IOException {
         MachineAddress known = directory.self().getAddress();
         if (!known.equals(address())) {
             throw new SettingsException(
@@ -144,6 +144,9 @@ public final class MachineSettings {
                 && certificateLifetime().toSeconds()
                         != directory.members().getCertificateSeconds()) {
             throw new SettingsException("certificate-lifetime applies only to a new cluster");
+        }
+        if (!given.containsKey("bind")) {
+            HostAddress.requireStillOwn(host());
         }
     }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.proto.tls.Role;
+import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
 import io.kvasir.runtime.tls.PortTls;
@@ -12,6 +15,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of a machine's settings, pages and member lists that need no server.
 class MachineRulesTest {
@@ -43,6 +48,38 @@ class MachineRulesTest {
                         MachineSettings.resolve(
                                 new MachineDirectory(path), flags, Optional.empty()))
                 .hasMessageContaining(message);
+    }
+
+    /// An `IOException` lets a service manager try again, in case the network is still starting.
+    @Test
+    void aMemberDoesNotStartWithoutItsAddress() throws Exception {
+        MachineDirectory directory = new MachineDirectory(path);
+        directory.write(MachineDirectory.FLAGS, "host: 192.0.2.1");
+        new FirstStart(directory, MachineSettings.stored(directory), InstantSource.system())
+                .run(Optional.empty());
+        assertThatThrownBy(() -> MachineSettings.resolve(directory, Map.of(), Optional.empty()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("192.0.2.1, which is not an address of this machine");
+    }
+
+    /// A directory in place of a step's temporary file ends the start there.
+    @ParameterizedTest
+    @ValueSource(strings = {"machine.csr", "seed", "machine.crt", "ca.crt", "members"})
+    void repeatsAnInterruptedFirstStart(String step) throws Exception {
+        MachineDirectory directory = new MachineDirectory(path);
+        directory.write(MachineDirectory.FLAGS, "host: 127.0.0.1");
+        FirstStart first =
+                new FirstStart(
+                        directory, MachineSettings.stored(directory), InstantSource.system());
+        Path obstacle = Files.createDirectory(directory.file("new-" + step));
+        assertThatThrownBy(() -> first.run(Optional.empty())).isInstanceOf(IOException.class);
+        Files.delete(obstacle);
+        directory.open().close();
+        first.run(Optional.empty());
+        assertThat(StoredRegistry.parseFrom(directory.bytes(MachineDirectory.SEED)).getMembers())
+                .isEqualTo(directory.members());
+        assertThat(directory.self().getId()).isEqualTo("machine-1");
+        TlsMaterial.load(directory.tls(), Role.MEMBER).close();
     }
 
     @Test
