@@ -2,8 +2,11 @@ package io.kvasir.bench.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+import java.util.List;
 
 class ServerUseTest {
     @Test
@@ -15,6 +18,7 @@ class ServerUseTest {
         assertThat(use).isEqualTo(new ServerUse(2 << 20, 17, 4096));
     }
 
+    @EnabledOnOs(OS.LINUX)
     @Test
     void reportsUsageOfCurrentProcess() {
         ServerUse use = ServerUse.of(List.of(ProcessHandle.current().pid()));

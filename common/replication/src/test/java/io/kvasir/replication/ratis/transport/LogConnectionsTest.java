@@ -6,6 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
+
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,9 +20,6 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 class LogConnectionsTest {
     /// Nothing connects before the first call.
@@ -72,7 +76,8 @@ class LogConnectionsTest {
         }
     }
 
-    /// A full accept queue drops packets, as a network partition does.
+    /// On Linux, a full accept queue drops packets, as a network partition does.
+    @EnabledOnOs(OS.LINUX)
     @Test
     void givesUpOnAnUnreachableServerBeforeNettysThirtySeconds() throws IOException {
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
