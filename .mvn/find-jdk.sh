@@ -16,7 +16,8 @@ kvasir_find_jdk() {
   [ -z "$kvasir_on_path" ] || kvasir_on_path=$(dirname "$(dirname "$(readlink -f "$kvasir_on_path")")")
   set +f
   kvasir_usual="/usr/lib/jvm/* /opt/*jdk* /opt/java/* ${HOME:-/root}/.sdkman/candidates/java/* ${HOME:-/root}/.jdks/*
-    /Library/Java/JavaVirtualMachines/*/Contents/Home"
+    /Library/Java/JavaVirtualMachines/*/Contents/Home ${HOME:-/root}/Library/Java/JavaVirtualMachines/*/Contents/Home
+    /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home"
   # The patterns are to be split and expanded.
   # shellcheck disable=SC2086
   for kvasir_candidate in "${JAVA25_HOME:-}" "${JAVA_HOME:-}" "$kvasir_on_path" ${KVASIR_JDK_FOLDERS:-$kvasir_usual}; do
