@@ -6,13 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.transport.LogConnections.Connection;
-
-import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +13,11 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class LogConnectionsTest {
     /// Nothing connects before the first call.
