@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class LogConnectionsTest {
     /// Nothing connects before the first call.
@@ -72,7 +74,8 @@ class LogConnectionsTest {
         }
     }
 
-    /// A full accept queue drops packets, as a network partition does.
+    /// On Linux, a full accept queue drops packets, as a network partition does.
+    @EnabledOnOs(OS.LINUX)
     @Test
     void givesUpOnAnUnreachableServerBeforeNettysThirtySeconds() throws IOException {
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
