@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.MachineList;
 import io.kvasir.proto.v1.MachineStatus;
 import io.kvasir.proto.v1.MachineStatus.State;
 import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
 import java.time.Duration;
@@ -299,6 +300,7 @@ If it was compromised, also check the members, users and settings for additions.
                             description = "Default: admin.")
                     String user) {
         MachineDirectory directory = MachineDirectory.usual(System.getenv());
+        Polling.until(() -> !directory.isStarting(), Duration.ofMillis(100), Duration.ofMinutes(1));
         List<String> shared = directory.members().getSharedNamesList();
         MachineSettings settings = MachineSettings.stored(directory);
         String host =
