@@ -53,8 +53,8 @@ public final class VerifyCommand implements Callable<Integer> {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final int RATE = 200;
 
-    /// About half of what a core carries with all features. Recoveries need the rest.
-    private static final int ALL_FEATURES_RATE_PER_CORE = 15;
+    /// About half of what a core carries with TLS and users. Recoveries need the rest.
+    private static final int SECURED_RATE_PER_CORE = 15;
 
     private final Screen screen;
 
@@ -197,8 +197,8 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             description =
-                    "Maximum operations per second (default: 200; with --all-features, 15 per"
-                            + " core, up to 200).")
+                    "Maximum operations per second (default: 200; with --all-features or"
+                            + " --machines, 15 per core, up to 200).")
     private @Nullable Integer rate;
 
     @Option(
@@ -385,7 +385,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private int defaultRate() {
         int cores = Runtime.getRuntime().availableProcessors();
-        return allFeatures ? Math.min(RATE, ALL_FEATURES_RATE_PER_CORE * cores) : RATE;
+        return allFeatures || machines ? Math.min(RATE, SECURED_RATE_PER_CORE * cores) : RATE;
     }
 
     private Optional<ExistingCluster> existingCluster() {
