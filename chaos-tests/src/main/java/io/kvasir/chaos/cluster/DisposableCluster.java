@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// A cluster that a run starts and may disrupt freely. None of its servers outlives the run.
 public final class DisposableCluster implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
-    private static final int LOG_TAIL_CHARS = 20_000;
+    private static final int LOG_TAIL_BYTES = 20_000;
     private static final Logger LOG = LoggerFactory.getLogger(DisposableCluster.class);
 
     private final LocalCluster servers;
@@ -137,7 +137,7 @@ public final class DisposableCluster implements AutoCloseable {
     /// The end of each server's log, by server name.
     public SequencedMap<String, String> logTails() {
         SequencedMap<String, String> tails = new LinkedHashMap<>();
-        all().forEach(server -> tails.put(server.name(), server.logTail(LOG_TAIL_CHARS)));
+        all().forEach(server -> tails.put(server.name(), server.logTail(LOG_TAIL_BYTES)));
         return tails;
     }
 

@@ -12,13 +12,19 @@ import java.util.stream.Collectors;
 /// [Reason] is allowed; any other spontaneous exit fails the run.
 public final class Supervision {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
-    private static final int TAIL_CHARS = 32_768;
+    private static final int TAIL_BYTES = 32_768;
+    private static final String FATAL = "fatal: ";
     private static final String RECORD = "\ntime=";
 
     private Supervision() {}
 
+    /// The fatal message, or else the last one. Other threads log until the process has halted.
     private static String last(String log) {
-        return log.substring(Math.max(0, log.lastIndexOf(RECORD)));
+        return log.lines()
+                .filter(line -> line.contains(FATAL))
+                .findFirst()
+                .map(line -> "\n" + line)
+                .orElseGet(() -> log.substring(Math.max(0, log.lastIndexOf(RECORD))));
     }
 
     /// A valid reason for a node to exit. The fault may be healed by then, because the node exits
@@ -37,11 +43,11 @@ public final class Supervision {
             this.words = words;
         }
 
-        /// @param log the log of an exited server, or its tail
-        /// @return empty if the last message gives no known reason
+        /// @param log the log of an exited server since its last start, or its tail
+        /// @return empty if the fatal message gives no known reason
         static Optional<Reason> in(String log) {
             String last = last(log);
-            return last.contains("fatal: ")
+            return last.contains(FATAL)
                     ? Arrays.stream(values()).filter(each -> last.contains(each.logged)).findFirst()
                     : Optional.empty();
         }
@@ -50,10 +56,10 @@ public final class Supervision {
     /// A server that was restarted after exiting on its own.
     ///
     /// @param reason empty if no fault of this run explains the exit
-    /// @param lastWords the tail of its log, from the last message on
+    /// @param lastWords its fatal or last message
     public record Restart(String server, Optional<Reason> reason, String lastWords) {
         private static Restart of(ServerProcess server) {
-            String log = server.logTail(TAIL_CHARS);
+            String log = server.logTailSinceStart(TAIL_BYTES);
             return new Restart(server.name(), Reason.in(log), last(log));
         }
 

@@ -48,8 +48,16 @@ class SupervisionTest {
     }
 
     @Test
-    void considersOnlyTheLastLogMessage() {
-        assertThat(Reason.in(SERVES + FULL + SERVES)).isEmpty();
+    void ignoresWhatOtherThreadsLogDuringTheExit() {
+        assertThat(Reason.in(SERVES + FULL + SERVES)).contains(Reason.FULL_DISK);
+    }
+
+    @Test
+    void considersOnlyTheFatalMessage() {
+        String later = SERVES.replace("serves", "has No space left on device");
+        assertThat(Reason.in(FULL.replace("No space left on device", "Connection reset") + later))
+                .isEmpty();
+        assertThat(Reason.in(later)).isEmpty();
         assertThat(Reason.in("")).isEmpty();
     }
 }

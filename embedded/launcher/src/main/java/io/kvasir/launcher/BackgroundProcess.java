@@ -84,11 +84,11 @@ record BackgroundProcess(String name, Path directory) {
                 });
     }
 
-    String logTail(int chars) {
+    String logTail(int bytes) {
         try {
             byte[] all = Files.exists(log()) ? Files.readAllBytes(log()) : new byte[0];
-            String text = new String(all, StandardCharsets.UTF_8);
-            return text.substring(Math.max(0, text.length() - chars));
+            int length = Math.min(bytes, all.length);
+            return new String(all, all.length - length, length, StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "(" + log() + " cannot be read: " + e.getMessage() + ")";
         }

@@ -50,7 +50,7 @@ public final class ServerProcess {
     static final String MACHINE = "machine";
     private static final String READY = "/readyz";
     private static final String READY_REPLICAS = "/readyz/replicas";
-    private static final int LOG_TAIL_CHARS = 2000;
+    private static final int LOG_TAIL_BYTES = 2000;
 
     private final String name;
     private final Role role;
@@ -61,6 +61,8 @@ public final class ServerProcess {
 
     /// Whether this object started the process and has not stopped or killed it since.
     private volatile boolean started;
+
+    private volatile long earlierLogBytes;
 
     ServerProcess(String name, Role role, Path directory) {
         this.name = name;
@@ -150,6 +152,7 @@ public final class ServerProcess {
         }
         try {
             Launch around = launch;
+            earlierLogBytes = log().toFile().length();
             process.register(
                     around.starter().isPresent()
                             ? around.starter().get().start(this, program())
@@ -390,10 +393,15 @@ public final class ServerProcess {
 
     /// The tail of the log, for messages about a failed process.
     public String logTail() {
-        return logTail(LOG_TAIL_CHARS);
+        return logTail(LOG_TAIL_BYTES);
     }
 
-    public String logTail(int chars) {
-        return process.logTail(chars);
+    public String logTail(int bytes) {
+        return process.logTail(bytes);
+    }
+
+    /// Like [#logTail(int)], without the output of earlier incarnations.
+    public String logTailSinceStart(int bytes) {
+        return logTail(Math.clamp(log().toFile().length() - earlierLogBytes, 0, bytes));
     }
 }

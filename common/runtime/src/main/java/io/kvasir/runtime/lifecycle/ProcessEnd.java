@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The fatal exit of a process that cannot safely continue. Its last output line gives the reason.
+/// The fatal exit of a process that cannot safely continue. The line `fatal: …` gives the reason;
+/// other threads may log a few more.
 public final class ProcessEnd {
     /// The exit status of a process that halted because its state was uncertain.
     public static final int IN_DOUBT = 70;
