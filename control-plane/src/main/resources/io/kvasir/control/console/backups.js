@@ -8,6 +8,7 @@ import { tableName } from './tables.js';
 const IDLE_MS = 30000;
 const BUSY_MS = 2000;
 const PAGES_MAX = 10;
+const ROWS_MAX = 50;
 
 export const backupsPage = (page) => backupCards(page, '');
 
@@ -22,7 +23,7 @@ export function backupCards(page, table) {
     figure('Items', (each) => each.progress?.items, count),
     figure('Stored', (each) => each.storedBytes, bytes),
     ['', (each) => each.state === 'AVAILABLE' && action(each.id, () => restore(each.table.name, quiet(`The backup is from ${moment(each.timeMs)}.`), () => ({ backupId: each.id })))],
-  ], 'No backups.');
+  ], 'No backups.', { rowsMax: ROWS_MAX });
   const recovery = grid('recovery', [
     ['Table', (each) => h('p', {}, h('strong', {}, each.table))],
     ['State', (each) => [pill(each.deleted ? 'table deleted' : each.enabled ? 'on' : 'off'), each.scan && progress(each.scan), h('p', {}, each.error)]],
@@ -30,7 +31,7 @@ export function backupCards(page, table) {
     ['Archive', (each) => each.archive],
     figure('Days', (each) => each.days, count),
     ['', (each) => each.windows.length > 0 && action(each.tableId, () => restoreToTime(each))],
-  ], ['Off. Turn it on with ', h('code', {}, `kvasir table recovery ${table || 'TABLE'} on`), '.']);
+  ], ['Off. Turn it on with ', h('code', {}, `kvasir table recovery ${table || 'TABLE'} on`), '.'], { rowsMax: ROWS_MAX });
   let timer;
   const reload = page.poll(IDLE_MS, () => listBackups(table), ({ all, isComplete }) => {
     backups.show(all.sort((a, b) => b.timeMs - a.timeMs), isComplete ? undefined : ['There are more: see ', h('code', {}, 'kvasir backup list'), '.']);

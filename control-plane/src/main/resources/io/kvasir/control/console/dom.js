@@ -1,8 +1,8 @@
 /* The elements that pages are made of. Text is never parsed as markup. */
-import { percent, span, words } from './format.js';
+import { count, percent, span, words } from './format.js';
 
 const TOAST_MS = 6000;
-const TONES = { active: 'good', available: 'good', alive: 'good', healthy: 'good', on: 'good', failed: 'bad', unavailable: 'bad', silent: 'bad' };
+const TONES = { active: 'good', available: 'good', alive: 'good', healthy: 'good', on: 'good', completed: 'good', failed: 'bad', unavailable: 'bad', down: 'bad', expired: 'bad' };
 let toastTimer;
 
 export const dark = matchMedia('(prefers-color-scheme: dark)');
@@ -39,9 +39,11 @@ export const nodeLink = (id) => id && link(`#/nodes/${encodeURIComponent(id)}`, 
 export const button = (text, onclick, attributes = {}) => h('button', { type: 'button', onclick, ...attributes }, text);
 export const field = (label, control) => h('label', { class: 'field' }, h('span', {}, label), control);
 export const input = (attributes) => h('input', { type: 'text', autocomplete: 'off', spellcheck: 'false', ...attributes });
+export const search = (label, oninput) => input({ type: 'search', placeholder: label, 'aria-label': label, oninput });
 export const row = (...children) => h('div', { class: 'row' }, children);
 export const tone = (state) => TONES[words(state)] ?? 'warn';
 export const pill = (state) => h('span', { class: `pill ${tone(state)}` }, words(state));
+export const liveness = (isAlive) => pill(isAlive ? 'alive' : 'down');
 export const tile = (label, value, note) => h('div', {}, h('dt', {}, label), h('dd', {}, value, note && h('small', {}, ` ${note}`)));
 
 export function card(title, tools, ...content) {
@@ -70,27 +72,43 @@ export function figure(label, value, format) {
   return [label, (each) => (value(each) === undefined ? '–' : format(Number(value(each)))), value];
 }
 
-/* A table with `show(rows)` and `say(text)`. Each column is [label, cell of a row, figure of a row]. */
-export function grid(id, columns, empty, expand = (each) => [each]) {
+/*
+ * A table with `show(rows)` and `say(text)`. Each column is [label, cell of a row, figure of a row].
+ * `expand` turns a row into several that are sorted together. Rows beyond `rowsMax` appear on request.
+ */
+export function grid(id, columns, empty, { expand = (each) => [each], rowsMax = Infinity } = {}) {
   let rows = [];
   let order;
+  let limit = rowsMax;
   const body = h('tbody', { id });
   const head = columns.map(([label, , value]) => h('th', { scope: 'col', class: value && 'number' }, value ? button(label, () => sort(value)) : label));
   const table = h('table', { hidden: true }, h('thead', {}, h('tr', {}, head)), body);
   const note = quiet('Loading…');
+  const more = button('Show more', showAll, { class: 'link more', hidden: true });
+  const element = h('div', { class: 'scroll', tabindex: 0, role: 'group', 'aria-label': id }, table, more, note);
   function sort(value) {
     order = order === value ? undefined : value;
     head.forEach((cell, i) => { cell.ariaSort = order && columns[i][2] === order ? 'descending' : null; });
-    show(rows);
+    draw();
+  }
+  function showAll() {
+    limit = Infinity;
+    draw();
+    element.focus({ preventScroll: true });
+  }
+  function draw() {
+    table.hidden = rows.length === 0;
+    const sorted = order ? [...rows].sort((a, b) => (order(b) ?? -1) - (order(a) ?? -1)) : rows;
+    fill(body, sorted.slice(0, limit).flatMap(expand).map((each) => h('tr', {}, columns.map(([, cell, value]) => h('td', { class: value && 'number' }, cell(each))))));
+    more.hidden = rows.length <= limit;
+    if (!more.hidden) fill(more, `Show ${count(rows.length - limit)} more`);
   }
   function show(latest, remark = latest.length ? '' : empty) {
     rows = latest;
-    table.hidden = rows.length === 0;
-    const sorted = order ? [...rows].sort((a, b) => (order(b) ?? -1) - (order(a) ?? -1)) : rows;
-    fill(body, sorted.flatMap(expand).map((each) => h('tr', {}, columns.map(([, cell, value]) => h('td', { class: value && 'number' }, cell(each))))));
+    draw();
     fill(note, remark);
   }
-  return Object.assign(h('div', { class: 'scroll', tabindex: 0, role: 'group', 'aria-label': id }, table, note), { show, say: (text) => show([], text) });
+  return Object.assign(element, { show, say: (text) => show([], text) });
 }
 
 /* A form that runs one submission at a time, and shows its failure above its last child. */
@@ -121,7 +139,7 @@ export function dialog(title, content, actions = {}) {
     async (name) => await actions[name]() !== false && element.close('done'),
     content,
     h('div', { class: 'actions' }, button(names.length ? 'Cancel' : 'Close', () => element.close()),
-      names.map((name) => h('button', { value: name, class: name === 'Delete' ? 'danger' : 'primary' }, name)))));
+      names.map((name) => h('button', { value: name, class: ['Delete', 'Turn off'].includes(name) ? 'danger' : 'primary' }, name)))));
   document.body.append(element);
   element.showModal();
   return new Promise((resolve) => element.addEventListener('close', () => {

@@ -22,7 +22,8 @@ export function span(ms) {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 120) return `${seconds} s`;
   if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
-  return `${Math.round(seconds / 3600)} h`;
+  if (seconds < 172800) return `${Math.round(seconds / 3600)} h`;
+  return `${count(seconds / 86400)} days`;
 }
 
 export function clock(ms) {
@@ -43,6 +44,11 @@ export function percent(fraction) {
 
 export function plural(number, noun) {
   return `${count(number)} ${noun}${Number(number) === 1 ? '' : 's'}`;
+}
+
+/* A sentence from the control plane, with the pages' word for a server that sends no heartbeats. */
+export function reworded(text) {
+  return text.replace(/\b(is|been) silent\b/g, '$1 down');
 }
 
 /* The name of an enum constant as words: STREAM_NEW_IMAGE becomes "new image". */

@@ -2,6 +2,7 @@
 import { get } from './api.js';
 import { byId, card, choice, dark, h, tell } from './dom.js';
 import { clock, count } from './format.js';
+import { tableNames } from './system.js';
 
 const COLUMNS_WIDE = 12;
 const RAMPS = {
@@ -92,7 +93,7 @@ function labelHeat(pen, heat, plot, { x, y, first, slots, styles }) {
   for (let row = 0; row < heat.rows.length; row += each) {
     const shown = heat.rows[row];
     const name = shown.partitions > 1 ? `${shown.first}+${shown.partitions - 1}` : shown.first;
-    let label = plot.left < 100 ? name : `${name}  ${shown.tables.join(', ')}`;
+    let label = plot.left < 100 ? name : `${name}  ${tableNames(shown.tables)}`;
     while (pen.measureText(label).width > plot.left - 8) label = `${label.slice(0, -2)}…`;
     pen.fillText(label, 0, (y(row) + y(row + 1)) / 2);
   }
@@ -132,7 +133,7 @@ function readHeat() {
   }
   const row = heat.rows[at.row];
   const name = row.partitions > 1 ? `${row.first} and ${row.partitions - 1} after it` : row.first;
-  tell('heat-text', `${prefix}${name}${row.tables.length ? ` (${row.tables.join(', ')})` : ''}, ${clock(heat.times[at.column])}: ${count(heat.reads[at.column][at.row])} read and ${count(heat.writes[at.column][at.row])} write units a second`);
+  tell('heat-text', `${prefix}${name}${row.tables.length ? ` (${tableNames(row.tables)})` : ''}, ${clock(heat.times[at.column])}: ${count(heat.reads[at.column][at.row])} read and ${count(heat.writes[at.column][at.row])} write units a second`);
 }
 
 function moveHeat(to) {

@@ -1,9 +1,10 @@
-/* One node: its state, the figures that reveal a slow one, and its slow requests and events. */
+/* One node: its state, the figures that reveal a slow one, its partitions, and its slow requests and events. */
 import { activity } from './activity.js';
 import { get } from './api.js';
 import { chart } from './charts.js';
 import { card, fill, h, pill, tile } from './dom.js';
 import { bytes, count, millis, span } from './format.js';
+import { partitionsCard } from './partitions.js';
 
 const CHARTS = [
   { title: 'CPU of its machine', format: (value) => `${Math.round(value)}%`, series: [['cpu', 'Busy', 'blue']] },
@@ -22,11 +23,11 @@ export function nodePage(page, name) {
     fill(totals, node && [tile('State', nodeState(node)), tile('Zone', node.zone || '–'), tile('Replicas', count(node.replicas)),
       tile('Leaders', count(node.leaders)), tile('Stored', ...bytes(node.storedBytes).split(' ')), tile('Disk free', ...bytes(node.diskFreeBytes).split(' '))]);
   });
-  return [notice, totals, card('Peaks of each 5 s', null, h('div', { class: 'charts' }, charts)), activity(page, name)];
+  return [notice, totals, card('Peaks of each 5 s', null, h('div', { class: 'charts' }, charts)), partitionsCard(page, name), activity(page, name)];
 }
 
 export function nodeState(node) {
   if (node.health === 'unknown') return pill('no heartbeat yet');
-  const states = [node.health === 'dead' && 'silent', node.slow && 'slow', node.maintenance && 'maintenance', node.draining && 'draining'].filter(Boolean);
+  const states = [node.health === 'dead' && 'down', node.slow && 'slow', node.maintenance && 'maintenance', node.draining && 'draining'].filter(Boolean);
   return [(states.length ? states : ['alive']).map((state) => [pill(state), ' ']), node.health === 'dead' && node.silentMs >= 0 && `for ${span(node.silentMs)}`];
 }

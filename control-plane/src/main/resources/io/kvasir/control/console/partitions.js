@@ -1,15 +1,17 @@
 /* The partitions, and the planner's reasons for leaving them as they are. */
 import { get } from './api.js';
 import { button, card, choice, dialog, facts, field, figure, fill, form, grid, h, input, nodeLink, pill, quiet, row, toast } from './dom.js';
-import { bytes, count, millis, plural, rate } from './format.js';
+import { bytes, count, millis, plural, rate, reworded } from './format.js';
+import { tableNames } from './system.js';
 
-const SHOWN_MAX = 50;
+const LOADED_MAX = 200;
+const ROWS_MAX = 20;
 const COLUMNS = [
   ['Partition', ({ id }) => button(id, () => explain(id).catch((failure) => toast(failure.message)), { class: 'link', 'data-key': id, 'aria-haspopup': 'dialog' })],
-  ['Tables', (each) => h('p', {}, each.tables.join(', '))],
+  ['Tables', (each) => h('p', {}, tableNames(each.tables))],
   ['Leader', (each) => nodeLink(each.leader) || pill('none')],
   ['Replicas', (each) => [each.replicas.map((replica) => `${replica.node} `), !each.settled && pill('changing')]],
-  ['Notes', (each) => quiet(each.whyNot.join('; '))],
+  ['Notes', (each) => quiet(reworded(each.whyNot.join('; ')))],
   figure('Size', (each) => each.storedBytes, bytes),
   figure('Read units', (each) => each.readUnits, rate),
   figure('Write units', (each) => each.writeUnits, rate),
@@ -17,21 +19,27 @@ const COLUMNS = [
 const list = (reasons) => h('ul', { class: 'reasons' }, reasons.map((reason) => h('li', {}, reason)));
 
 export function partitionsPage(page) {
-  let order = 'heat';
-  const partitions = grid('partitions', COLUMNS, 'No partitions yet.');
   const planner = h('div', {});
   const id = input({ placeholder: 'p7', pattern: 'p?[0-9]{1,18}', required: true });
-  const reload = page.poll(4000, () => get('partitions', { order, limit: SHOWN_MAX }),
-    (found) => partitions.show(found.partitions, found.count > SHOWN_MAX ? `${SHOWN_MAX} of ${count(found.count)} partitions.` : undefined));
+  page.onCluster(({ plan, mapVersion }) => fill(planner,
+    quiet(`The last plan took ${millis(plan.tookMs)}, made ${plural(plan.actions, 'change')} and rejected ${plural(plan.rejections, 'candidate')}. The map has version ${count(mapVersion)}.`),
+    list(plan.whyNot.map((each) => [h('strong', {}, each.subject), ` ${each.candidate}: ${reworded(each.reason)}`]))));
+  return [partitionsCard(page),
+    card('Planner', null, planner, form(() => explain(id.value), row(field('Partition', id), h('button', {}, 'Explain'))))];
+}
+
+/* The partitions of the cluster, or those with a replica on one node. */
+export function partitionsCard(page, node = '') {
+  let order = 'heat';
+  const role = ['Role', (each) => each.replicas.find((replica) => replica.node === node)?.role];
+  const partitions = grid('partitions', node ? COLUMNS.toSpliced(2, 0, role) : COLUMNS, 'No partitions.', { rowsMax: ROWS_MAX });
+  const reload = page.poll(4000, () => get('partitions', { order, limit: LOADED_MAX, node }),
+    (found) => partitions.show(found.partitions, found.count > LOADED_MAX ? `The first ${LOADED_MAX} of ${count(found.count)} partitions.` : undefined));
   const orders = choice('Order', { heat: 'Busiest', size: 'Largest', key: 'By key' }, order, (chosen) => {
     order = chosen;
     reload();
   });
-  page.onCluster(({ plan, mapVersion }) => fill(planner,
-    quiet(`The last plan took ${millis(plan.tookMs)}, made ${plural(plan.actions, 'change')} and rejected ${plural(plan.rejections, 'candidate')}. The map has version ${count(mapVersion)}.`),
-    list(plan.whyNot.map((each) => [h('strong', {}, each.subject), ` ${each.candidate}: ${each.reason}`]))));
-  return [card('Placement and load', orders, partitions),
-    card('Planner', null, planner, form(() => explain(id.value), row(field('Partition', id), h('button', {}, 'Explain'))))];
+  return card(node ? 'Partitions' : 'Placement and load', orders, partitions);
 }
 
 async function explain(id) {
@@ -43,5 +51,5 @@ async function explain(id) {
     Size: bytes(found.storedBytes),
     Load: `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units`,
     Replicas: found.replicas.map((replica) => `${replica.node} (${replica.role})`).join(', '),
-  }), h('h3', {}, 'Planner decisions'), list(found.whyNot)]);
+  }), h('h3', {}, 'Planner decisions'), list(found.whyNot.map(reworded))]);
 }

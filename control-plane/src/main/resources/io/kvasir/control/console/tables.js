@@ -1,9 +1,12 @@
 /* The list of tables, and the dialog that creates one. */
-import { change } from './api.js';
-import { button, card, dialog, field, figure, grid, h, input, link, pill, row, select, toast } from './dom.js';
+import { change, get } from './api.js';
+import { button, card, dialog, field, figure, grid, h, input, link, pill, row, search, select, toast } from './dom.js';
 import { bytes, count, rate, span } from './format.js';
+import { isShown, isSystem, showsSystemTables, systemSwitch, tableOf } from './system.js';
 import { KEY_TYPES } from './values.js';
 
+const ROWS_MAX = 100;
+const TYPING_MS = 200;
 export const FIGURES = [
   figure('Items', (each) => each.items, count),
   figure('Size', (each) => each.itemBytes, bytes),
@@ -15,23 +18,29 @@ export const STATE = ['State', (each) => [pill(each.state), each.lagMs >= 1000 &
 const COLUMNS = [
   ['Name', ({ name }) => (name.includes('/') ? h('p', { class: 'nested' }, name.split('/')[1]) : h('p', {}, link(`#/tables/${name}`, name)))],
   STATE,
-  ['Features', (each) => [each.name.includes('/') && 'global index', each.expiresBy && 'TTL', each.stream && 'stream'].filter(Boolean).join(', ')],
+  ['Features', (each) => [each.name.includes('/') ? 'global index' : isSystem(each.name) && 'system table', each.expiresBy && 'TTL', each.stream && 'stream'].filter(Boolean).join(', ')],
   ...FIGURES,
 ];
 
 export function tablesPage(page) {
-  let cluster = { tables: [] };
-  const tables = grid('tables', COLUMNS, 'No tables.', (table) => [table, ...cluster.tables.filter((each) => each.name.startsWith(`${table.name}/`))]);
-  const filter = input({ type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name', oninput: () => show(cluster) });
-  function show(latest) {
-    cluster = latest;
+  let byTable;
+  let typing;
+  const tables = grid('tables', COLUMNS, 'No tables.', { expand: (table) => byTable.get(table.name), rowsMax: ROWS_MAX });
+  const filter = search('Filter by name', () => {
+    clearTimeout(typing);
+    typing = setTimeout(reload, TYPING_MS);
+  });
+  // The control plane keeps the cluster's document ready, whereas a search reads all tables.
+  const load = (contains) => (contains || showsSystemTables ? get('tables', { contains }) : get('cluster'));
+  const reload = page.poll(2000, () => load(filter.value.trim()), (found) => {
     const name = filter.value.trim();
-    tables.show(cluster.tables.filter((each) => !each.name.includes('/') && each.name.toLowerCase().includes(name.toLowerCase())),
-      cluster.tables.length < cluster.tableCount
-        ? [`Only the largest ${cluster.tables.length} of ${count(cluster.tableCount)} tables and indexes are listed. `, name && link(`#/tables/${name}`, `Open ${name}`)] : undefined);
-  }
-  page.onCluster(show);
-  return card('Tables and global indexes', row(filter, !page.dataDenial && button('Create table', createTable, { class: 'primary' })), tables);
+    byTable = Map.groupBy(found.tables, (each) => tableOf(each.name));
+    byTable.forEach((rows) => rows.sort((a, b) => a.name.includes('/') - b.name.includes('/')));
+    tables.show(found.tables.filter((each) => !each.name.includes('/') && isShown(each.name)),
+      found.tables.length < found.tableCount
+        ? [`Only the largest ${found.tables.length} of ${count(found.tableCount)} tables and indexes are listed. `, name && link(`#/tables/${name}`, `Open ${name}`)] : undefined);
+  });
+  return card('Tables and global indexes', row(systemSwitch(reload), filter, !page.dataDenial && button('Create table', createTable, { class: 'primary' })), tables);
 }
 
 export function tableName(value) {
@@ -44,10 +53,10 @@ function keyFields(label, required) {
   return Object.assign(row(field(label, name), field('Type', type)), { read: () => (name.value.trim() ? [{ name: name.value.trim(), type: type.value }] : []) });
 }
 
-function indexFields() {
+export function indexFields(isRemovable = false) {
   const name = tableName();
   const keys = [keyFields('Partition key', true), keyFields('Sort key', false)];
-  const element = h('div', { class: 'group' }, row(field('Index name', name), button('Remove', () => element.remove())), keys);
+  const element = h('div', { class: isRemovable ? 'group' : 'stack' }, row(field('Index name', name), isRemovable && button('Remove', () => element.remove())), keys);
   return Object.assign(element, { read: () => ({ name: name.value, scope: 'GLOBAL', partitionKey: keys[0].read(), sortKey: keys[1].read(), projection: { all: {} } }) });
 }
 
@@ -55,7 +64,7 @@ function createTable() {
   const name = tableName();
   const keys = [keyFields('Partition key', true), keyFields('Sort key', false)];
   const indexes = h('div', { class: 'stack' });
-  const add = button('Add global index', () => indexes.appendChild(indexFields()).querySelector('input').focus());
+  const add = button('Add global index', () => indexes.appendChild(indexFields(true)).querySelector('input').focus());
   dialog('Create a table', [field('Name', name), keys, indexes, row(add)], {
     async Create() {
       const keySchema = { partitionKey: keys[0].read()[0], sortKey: keys[1].read()[0] };
