@@ -2,6 +2,8 @@
 import { get } from './api.js';
 import { card, figure, grid, h, nodeLink, pill } from './dom.js';
 import { clock, millis, rate, words } from './format.js';
+import { joinSlowRequests } from './slow.js';
+import { isShown, systemSwitch } from './system.js';
 
 const SHOWN_MAX = 30;
 const LATENCY = [
@@ -13,19 +15,19 @@ const LATENCY = [
   figure('Server errors', (each) => each.failed, rate),
 ];
 const SLOW = [
-  ['Time', (each) => clock(Number(each.atMs))],
-  ['Seen by', (each) => each.server],
-  ['Table', (each) => each.table || '–'],
+  ['Time', (each) => clock(each.at)],
+  ['Table', (each) => h('p', {}, each.tables.join(', ') || '–')],
   ['Operation', (each) => each.operation],
+  ['Router', (each) => each.router ?? '–'],
   ['Partition', (each) => each.partition || '–'],
   ['Node', (each) => nodeLink(each.node) || '–'],
   figure('Total', (each) => each.totalMs, millis),
   ['Spent in', (each) => h('p', {}, Object.entries(each.stages).filter(([, ms]) => ms > 0).sort((a, b) => b[1] - a[1])
-    .map(([stage, ms]) => `${words(stage)} ${millis(Number(ms))}`).join(', '))],
+    .map(([stage, ms]) => `${words(stage)} ${millis(ms)}`.replaceAll(' ', '\u00a0')).join(', '))],
 ];
 const EVENTS = [
   ['Time', (each) => clock(each.at)],
-  ['Event', (each) => (['silent', 'slow', 'alive', 'healthy'].includes(each.kind) ? pill(each.kind) : h('span', { class: 'pill' }, each.kind))],
+  ['Event', (each) => (['down', 'slow', 'alive', 'healthy'].includes(each.kind) ? pill(each.kind) : h('span', { class: 'pill' }, each.kind))],
   ['Details', (each) => h('p', {}, nodeLink(each.node), ` ${each.text}`)],
 ];
 
@@ -38,13 +40,14 @@ export function activityPage(page) {
 export function activity(page, node) {
   const slow = grid('slow', SLOW, 'None in the last 15 minutes.');
   const events = grid('events', EVENTS, 'None.');
-  const newest = (rows, time) => rows.filter((each) => !node || each.node === node || each.text?.split(/[^\w.-]+/).includes(node))
-    .sort((a, b) => time(b) - time(a)).slice(0, SHOWN_MAX);
-  page.poll(3000, () => Promise.all(['events', 'routers', 'cluster'].map((name) => get(name))), ([found, routers, { operations }]) => {
-    slow.show(newest([...found.slowRequests, ...routers.flatMap((report) => report.slowRequests)], (each) => each.atMs));
+  const newest = (rows) => rows.filter((each) => !node || each.node === node || each.text?.split(/[^\w.-]+/).includes(node))
+    .sort((a, b) => b.at - a.at).slice(0, SHOWN_MAX);
+  const reload = page.poll(3000, () => Promise.all(['events', 'routers', 'cluster'].map((name) => get(name))), ([found, routers, { operations }]) => {
+    const requests = joinSlowRequests(routers.flatMap((report) => report.slowRequests), found.slowRequests);
+    slow.show(newest(requests.filter((each) => each.tables.some(isShown))));
     const work = operations.filter((each) => each.kind !== 'leader')
       .map((each) => ({ at: each.endedAt ?? each.begunAt, kind: each.kind, text: `${each.subject}: ${each.goal} (${each.step})` }));
-    events.show(newest([...found.events, ...work], (each) => each.at));
+    events.show(newest([...found.events.map((each) => (each.kind === 'silent' ? { ...each, kind: 'down' } : each)), ...work]));
   });
-  return [card('Slow requests', null, slow), card('Events', null, events)];
+  return [card('Slow requests', systemSwitch(reload), slow), card('Events', null, events)];
 }
