@@ -6,16 +6,26 @@ import { byId, dark, fill, h, link, nodeLink, tell, tone } from './dom.js';
 import { clock, millis, percent, words } from './format.js';
 import { itemsPage } from './items.js';
 import { nodePage } from './node.js';
+import { operationsPage } from './operations.js';
 import { overviewPage } from './overview.js';
 import { partiqlPage } from './partiql.js';
 import { partitionsPage } from './partitions.js';
+import { serversPage } from './servers.js';
 import { tablePage } from './table.js';
 import { tablesPage } from './tables.js';
 
 const CLUSTER_MS = 2000;
 const P99_MS_MAX = 1000;
 const CPU_MAX = 0.9;
-const PAGES = new Map([['activity', ['Activity', activityPage]], ['tables', ['Tables', tablesPage]], ['partiql', ['PartiQL', partiqlPage]], ['backups', ['Backups', backupsPage]], ['partitions', ['Partitions', partitionsPage]]]);
+const PAGES = new Map([
+  ['activity', ['Activity', activityPage]],
+  ['tables', ['Tables', tablesPage]],
+  ['partiql', ['PartiQL', partiqlPage]],
+  ['backups', ['Backups', backupsPage]],
+  ['operations', ['Operations', operationsPage]],
+  ['servers', ['Servers', serversPage]],
+  ['partitions', ['Partitions', partitionsPage]],
+]);
 const troubles = new Map();
 let session;
 let cluster;
@@ -27,20 +37,24 @@ let page;
 class Page {
   #life = new AbortController();
   dataDenial = session?.dataDenial;
+  tableDenial = session?.tableDenial;
 
-  /* Loads at once and then periodically. Returns a function that loads again now. */
+  /* Loads at once and then periodically. Returns a function that loads again now, and supersedes a load in flight. */
   poll(periodMs, load, show, showFailure) {
     const { signal } = this.#life;
     let timer;
+    let loads = 0;
     const once = async () => {
+      const number = ++loads;
+      const isCurrent = () => number === loads && !signal.aborted;
       let failure;
       try {
         const result = await load();
-        if (!signal.aborted) show(result);
+        if (isCurrent()) show(result);
       } catch (thrown) {
         failure = thrown;
       }
-      if (signal.aborted) return;
+      if (!isCurrent()) return;
       if (!showFailure) trouble(load, failure);
       else if (failure) showFailure(failure.message, failure);
       // A repeated denial would fill the audit log.

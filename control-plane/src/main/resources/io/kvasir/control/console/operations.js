@@ -1,0 +1,56 @@
+/* The progress of the cluster's operations, of the routers' jobs, and of bulk jobs. */
+import { call, get } from './api.js';
+import { card, figure, grid, h, link, pill, progress, quiet } from './dom.js';
+import { bytes, count, moment, span, words } from './format.js';
+
+const ROWS_MAX = 20;
+const BULK_KIND = 'bulk-operation';
+const KIND = ['Kind', (each) => h('span', { class: 'pill' }, each.kind)];
+const SUBJECT = ['Subject', (each) => h('p', {}, each.subject, each.goal && `: ${each.goal}`)];
+const RUNNING = [
+  KIND,
+  SUBJECT,
+  ['Step', (each) => h('p', {}, each.step)],
+  ['Progress', (each) => Number.isFinite(each.fraction) && [progress(each), each.bytesTotal > 0 && quiet(`${bytes(each.bytesDone)} of ${bytes(each.bytesTotal)}`)]],
+  ['Duration', (each) => each.begunAt && span(each.now - each.begunAt)],
+];
+const ENDED = [
+  KIND,
+  SUBJECT,
+  ['Result', (each) => each.step],
+  ['Duration', (each) => span(each.endedAt - each.begunAt)],
+  ['Ended', (each) => `${span(each.now - each.endedAt)} ago`],
+];
+const BULK = [
+  ['Job', (job) => [h('strong', {}, words(job.kind), job.dryRun && ', dry run'), h('code', { class: 'value quiet' }, job.id)]],
+  ['Table', (job) => h('p', {}, link(`#/tables/${job.table}`, job.table))],
+  ['State', (job) => [pill(job.state), isRunning(job) && h('div', {}, progress(job)), quiet(job.error)]],
+  ['Started', (job) => [moment(job.startTimeMs), quiet(isRunning(job) ? `${span(Date.now() - job.startTimeMs)} ago` : `took ${span(job.endTimeMs - job.startTimeMs)}`)]],
+  figure('Read', (job) => job.readItems, count),
+  figure('Changed', (job) => job.changedItems, count),
+  figure('Skipped', (job) => job.skippedItems, count),
+  figure('Failed', (job) => job.failedItems, count),
+];
+const isRunning = (job) => Number(job.endTimeMs) === 0;
+
+export function operationsPage(page) {
+  const ended = grid('ended', ENDED, 'None.', { rowsMax: ROWS_MAX });
+  const bulk = grid('bulk', BULK, 'None.', { rowsMax: ROWS_MAX });
+  page.onCluster(({ operations, at }) => ended.show(operations.filter((each) => each.endedAt).map((each) => ({ ...each, now: at }))));
+  page.poll(5000, () => call('ListBulkOperations', {}), (found) => bulk.show(found.operations.sort((a, b) => isRunning(b) - isRunning(a)),
+    found.lastEvaluatedId ? ['There are older ones: see ', h('code', {}, 'kvasir bulk list'), '.'] : undefined), bulk.say);
+  return [card('Cluster operations in progress', null, runningOperations(page, ROWS_MAX, (job) => job.kind !== BULK_KIND)), card('Bulk jobs', null, bulk), card('Recently ended', null, ended)];
+}
+
+export function runningOperations(page, rowsMax, isListed = () => true) {
+  const list = grid('operations', RUNNING, 'None.', { rowsMax });
+  let jobs = [];
+  page.poll(3000, () => get('routers'), (reports) => {
+    jobs = reports.flatMap(({ server, jobs: own }) => own.filter(isListed).map((job) => ({ ...job, subject: job.id, step: `runs on ${server.id}` })));
+  });
+  page.onCluster(({ operations, operationsRunning, at }) => {
+    const running = operations.filter((each) => !each.endedAt).map((each) => ({ ...each, now: at, fraction: each.bytesDone / each.bytesTotal }));
+    list.show([...jobs, ...running], running.length < operationsRunning ? `${count(operationsRunning - running.length)} more are not listed.` : undefined);
+  });
+  return list;
+}
