@@ -1,41 +1,43 @@
 /* The overview of one table. */
 import { call, get } from './api.js';
 import { backupCards } from './backups.js';
+import { changeCapacity, changeProtection, changeStream, changeTtl, createIndex, deleteIndex, deleteTable, streamOf } from './changes.js';
 import { trafficCharts } from './charts.js';
-import { card, facts, figure, fill, grid, h, pill, progress, tile } from './dom.js';
+import { button, card, facts, figure, fill, grid, h, pill, progress, quiet, tile } from './dom.js';
 import { bytes, count, millis, moment, percent, span, words } from './format.js';
+import { isSystem } from './system.js';
 import { FIGURES, STATE } from './tables.js';
 import { keyText, keysOf, visible } from './values.js';
 
 const STATUS_MS = 10000;
 const lag = (ms) => (ms < 60000 ? millis(ms) : span(ms));
 const keyNames = (keys) => keys.map((key) => `${visible(key.name)} (${key.type})`).join(', ');
-const INDEXES = [
-  ['Name', (index) => h('p', {}, h('strong', {}, index.name), ` ${words(index.scope)}`)],
-  STATE,
-  ['Key', (index) => h('p', {}, index.vector ? `${visible(index.vector.attribute)} (vector of ${index.vector.dimensions})` : keyNames([...index.partitionKey, ...index.sortKey]))],
-  ['Projection', ({ projection }) => h('p', {}, projection.all ? 'all' : ['keys', ...projection.include?.names ?? []].map(visible).join(', '))],
-  ['Capacity', (index) => h('p', {}, index.scope === 'GLOBAL' ? capacity(index) : 'the table’s')],
-  ...FIGURES,
-];
 
 export function tablePage(page, name) {
+  const denial = isSystem(name) ? 'Kvasir manages this table.' : page.tableDenial;
+  let latest;
+  // A button outlives the refreshes that leave it unchanged, so it must not capture the table.
+  const action = (text, label, open, style = 'link') => !denial
+    && button(text, async () => latest && await open(latest) && reload(), { class: style, 'aria-label': label, 'data-key': label, 'aria-haspopup': 'dialog' });
   const notice = h('p', { id: 'notice', class: 'notice warn' });
   const totals = h('dl', { id: 'totals', class: 'tiles' });
   const settings = h('div', { id: 'settings' });
-  const indexes = grid('indexes', INDEXES, 'The table has no secondary indexes.');
+  const indexes = grid('indexes', indexColumns(action), 'The table has no secondary indexes.');
   let hitRate = NaN;
-  page.poll(2000, () => load(name), ({ table, figures, restore }) => {
+  const reload = page.poll(2000, () => load(name), ({ table, figures, restore }) => {
+    latest = table;
     fill(notice, restore && ['Restoring ', restore.progress && progress(restore.progress), ` ${restore.error}`]);
     fill(totals, tiles(figures[0]));
-    fill(settings, settingsOf(table, hitRate));
+    fill(settings, settingsOf(table, hitRate, action));
     indexes.show(table.indexes.map((index) => ({ items: index.size?.items, itemBytes: index.size?.bytes, ...figures.find((each) => each.name === `${name}/${index.name}`), ...index })));
   }, (message) => fill(notice, message));
   const charts = trafficCharts(page, name, (traffic) => {
     const lastMinute = (series) => series.slice(-12).reduce((sum, value) => sum + value, 0);
     hitRate = Math.min(1, lastMinute(traffic.cached) / lastMinute(traffic.reads));
   });
-  return [notice, totals, charts, h('div', { class: 'pair' }, card('Settings', null, settings), hotKeys(page, name)), card('Indexes', null, indexes),
+  return [notice, totals, charts,
+    h('div', { class: 'pair' }, card('Settings', action('Delete table', 'Delete table', deleteTable, 'danger'), settings, quiet(denial)), hotKeys(page, name)),
+    card('Indexes', action('Create index', 'Create index', createIndex, ''), indexes),
     h('div', { class: 'pair' }, groups(page, name), regions(page, name)), backupCards(page, name)];
 }
 
@@ -67,18 +69,33 @@ function capacity({ provisioned, onDemand, throughput }) {
   return provisioned ? `provisioned: ${units('read')}, ${units('write')}` : `on demand${limit('read')}${limit('write')}`;
 }
 
-function settingsOf(table, hitRate) {
+function indexColumns(action) {
+  const onIndex = ({ name }, text, label, open) => action(text, `${label} ${name}`, (table) => open(table, table.indexes.find((each) => each.name === name)));
+  const isGlobal = (index) => index.scope === 'GLOBAL';
+  return [
+    ['Name', (index) => h('p', {}, h('strong', {}, index.name), ` ${words(index.scope)}`)],
+    STATE,
+    ['Key', (index) => h('p', {}, index.vector ? `${visible(index.vector.attribute)} (vector of ${index.vector.dimensions})` : keyNames([...index.partitionKey, ...index.sortKey]))],
+    ['Projection', ({ projection }) => h('p', {}, projection.all ? 'all' : ['keys', ...projection.include?.names ?? []].map(visible).join(', '))],
+    ['Capacity', (index) => h('p', {}, isGlobal(index) ? [capacity(index), ' ', onIndex(index, 'Change', 'Change capacity of', changeCapacity)] : 'the table’s')],
+    ...FIGURES,
+    ['', (index) => isGlobal(index) && onIndex(index, 'Delete', 'Delete', deleteIndex)],
+  ];
+}
+
+function settingsOf(table, hitRate, action) {
+  const changeable = (text, what, open) => [h('span', {}, text), action('Change', `Change ${what}`, open)];
   const { settings = { tags: [] } } = table;
   const cache = settings.tags.find((tag) => tag.key === 'kvasir:cache');
-  const stream = table.streams.find((each) => each.state !== 'STREAM_DISABLED');
+  const stream = streamOf(table);
   return facts({
     'Partition key': keyNames(keysOf(table).slice(0, 1)),
     'Sort key': keyNames(keysOf(table).slice(1)),
-    Capacity: capacity(settings),
+    Capacity: changeable(capacity(settings), 'capacity', changeCapacity),
     Cache: cache ? `at most ${cache.value} stale${hitRate >= 0 ? `; served ${percent(hitRate)} of reads in the last minute` : ''}` : 'off',
-    Stream: stream ? `${words(stream.view)}, kept for ${stream.retentionHours} h` : 'off',
-    TTL: table.expiryStatus === 'EXPIRY_DISABLED' ? 'off' : `${visible(settings.timeToLiveAttribute)} (${words(table.expiryStatus)})`,
-    'Deletion protection': settings.deletionProtection ? 'on' : 'off',
+    Stream: changeable(stream ? `${words(stream.view)}, kept for ${stream.retentionHours} h` : 'off', 'stream', changeStream),
+    TTL: changeable(table.expiryStatus === 'EXPIRY_DISABLED' ? 'off' : `${visible(settings.timeToLiveAttribute)} (${words(table.expiryStatus)})`, 'TTL', changeTtl),
+    'Deletion protection': changeable(settings.deletionProtection ? 'on' : 'off', 'deletion protection', changeProtection),
     Created: moment(table.createdAtMs),
   });
 }
