@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.kvasir.access.user.User;
+import io.kvasir.client.BulkDelete;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
@@ -17,15 +19,17 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
+
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// One session in a real browser, on a cluster with users. `-Dkvasir.console.screenshots=DIRECTORY`
 /// saves screenshots.
@@ -82,17 +86,30 @@ class ConsoleBrowserIT {
                 runStatements();
                 restoreBackup();
                 viewTraffic();
+                joinSlowRequests();
+                viewBulkJob();
+                changeTable();
+                viewServers();
+                viewLargeClusterInTrouble();
                 assertThat(browser.evaluate("'attacked' in window").asBoolean()).isFalse();
-                denyTheReadersChange();
-                // The status 503 means an election.
+                denyTheReadersChanges();
+                // The status 503 means an election. A page can poll a table while it is deleted.
                 assertThat(browser.complaints())
-                        .allMatch(complaint -> complaint.contains("status of 503"));
+                        .allMatch(complaint ->
+                                complaint.matches(".*status of (503|404.*name=Idle).*"));
             }
             see("#trouble", "may be old");
             see("#health", "unknown");
         }
         assertThat(Files.readAllLines(directory.resolve("ROUTER.audit")))
-                .anySatisfy(line -> assertThat(line).contains("reader", "console", "DeleteItem"));
+                .anySatisfy(line -> assertThat(line).contains("reader", "console", "DeleteItem"))
+                .anySatisfy(line -> assertThat(line).contains("reader", "console", "DeleteTable"))
+                .anySatisfy(line ->
+                        assertThat(line)
+                                .contains("admin", "console", "UpdateTable", "deletion_protection"))
+                .anySatisfy(line ->
+                        assertThat(line)
+                                .contains("admin", "console", "DeleteTable", "Idle", "done"));
     }
 
     private void configure(ServerProcess server) {
@@ -103,6 +120,7 @@ class ConsoleBrowserIT {
         }
         if (server.role() == ServerProcess.Role.CONTROL_PLANE) {
             port = server.setting("http-port");
+            server.change("console-table-changes", "true");
         } else {
             server.change("slow-request", "1ms");
         }
@@ -111,7 +129,7 @@ class ConsoleBrowserIT {
     private void logIn(String user, String host) throws Exception {
         browser.visit("http://%s:%s@%s:%s/console/login".formatted(user, SECRET, host, port));
         see("#user", user);
-        see("#routers", "alive", ProcessRecord.VERSION);
+        see("#nodes", "alive", ProcessRecord.VERSION);
     }
 
     private void createTableByKeyboard() throws Exception {
@@ -219,6 +237,12 @@ class ConsoleBrowserIT {
         go("tables");
         seeUnderLoad("#tables", ".*Idle[^/]*\t0/s\t0/s.*Orders[^/]*/s\t[0-9.]*[1-9].*by-status.*");
         requireReadable("tables");
+        assertThat(text("#tables")).doesNotContain("kvasir.jobs");
+        click("[name=system]");
+        see("#tables", "kvasir.jobs", "Idle");
+        click("[name=system]");
+        enter("[type=search]", "IDL");
+        until("tables.rows.length === 1 && tables.innerText.includes('Idle')");
         go("tables/Orders");
         seeUnderLoad(".charts", ".*Writes [0-9.]*[1-9].*p99 \\d.*");
         see(
@@ -253,26 +277,139 @@ class ConsoleBrowserIT {
     private void viewCauses() throws Exception {
         go("activity");
         seeUnderLoad("#latency", ".*PutItem\\s[0-9.]+/s\\s[0-9.]+ m?s.*");
-        seeUnderLoad("#slow", ".*router-1\\sOrders\\sPutItem.*storage.*");
-        seeUnderLoad("#slow", ".*(node-\\d)\\sOrders\\swrite\\sp\\d+\\s\\1.*replication.*");
-        assertThat(text("#slow")).doesNotContain("onerror", "xxx");
+        seeUnderLoad("#slow", ".*Orders\\s+PutItem\\srouter-1\\sp\\d+\\snode-\\d.*");
+        assertThat(text("#slow")).doesNotContain("onerror", "xxx", "kvasir.jobs");
         see("#events", "election");
         requireReadable("activity");
-        browser.evaluate("document.querySelector('#slow a').click()");
+        click("#slow a");
         see("#title", "node-");
         see("#totals", "Replicas");
+        see("#partitions", "p1", "Orders");
         eventually(() ->
                 assertThat(text(".charts").replace("\n", ""))
                         .matches(".*Busy \\d+%.*Disk sync \\d.*Partitions \\d.*"));
         requireReadable("node");
     }
 
-    private void denyTheReadersChange() throws Exception {
+    /// The three entries of one slow write, and three that belong to no other entry.
+    private void joinSlowRequests() throws Exception {
+        JsonNode rows =
+                browser.evaluate(
+                        """
+                        import('/console/slow.js').then(({ joinSlowRequests }) => {
+                          const entry = (atMs, totalMs, stages, more) =>
+                            ({ atMs, totalMs, stages, server: 'r', table: 'T', operation: 'write', partition: 'p1', node: 'n', ...more });
+                          return joinSlowRequests(
+                            [entry(1000, 200, { router_queue: 20, storage: 180 }, { operation: 'PutItem', partition: '', node: '' }),
+                              entry(999, 170, { node_call: 170 }), entry(3000, 170, { node_call: 170 })],
+                            [entry(1300, 160, { write_queue: 10, replication: 150, disk: 100 }), entry(998, 160, { other: 160 }, { table: 'U' }),
+                              entry(3000, 160, { disk_queue: 160 }, { operation: 'read_strong' })],
+                          ).map((row) => `${row.tables} ${row.operation} ${row.node} ${Object.entries(row.stages).flat().join(' ')}`);
+                        })
+                        """);
+        assertThat(rows)
+                .map(JsonNode::asText)
+                .containsExactly(
+                        "T PutItem n router_queue 20 storage 10 node_call 10 write_queue 10 replication 50 disk 100",
+                        "T write n node_call 170",
+                        "U write n other 160",
+                        "T read_strong n disk_queue 160");
+    }
+
+    private void viewBulkJob() throws Exception {
+        client.bulk().delete(BulkDelete.allItems("Orders").dryRun());
+        go("operations");
+        see("#bulk", "delete, dry run", "Orders", "completed");
+        requireReadable("operations");
+    }
+
+    private void changeTable() throws Exception {
+        go("tables/Idle");
+        press("Change capacity");
+        enter("[name=readUnitsMax]", "70");
+        press("Save");
+        see("#settings", "at most 70 read units/s");
+        press("Change stream");
+        press("Turn on");
+        see("#settings", "new and old images, kept for 24 h");
+        press("Change TTL");
+        enter("[name=attribute]", HOSTILE);
+        confirm("Idle", "Turn on");
+        see("#settings", HOSTILE);
+        press("Change deletion protection");
+        press("Turn on");
+        until("/protection\\s+on/.test(settings.innerText)");
+        press("Delete table");
+        confirm("Orders", "Delete");
+        see("dialog [role=alert]", "To confirm, type Idle");
+        confirm("Idle", "Delete");
+        see("dialog [role=alert]", "protect");
+        requireReadable("delete");
+        press("Cancel");
+        press("Change deletion protection");
+        press("Turn off");
+        press("Delete table");
+        confirm("Idle", "Delete");
+        until("window.tables?.rows.length > 0 && !tables.innerText.includes('Idle')");
+        go("tables/Orders");
+        press("Delete by-status");
+        confirm("by-status", "Delete");
+        see("main", "no secondary indexes");
+    }
+
+    private void confirm(String name, String verb) throws Exception {
+        enter("[name=confirmation]", name);
+        press(verb);
+    }
+
+    private void viewServers() throws Exception {
+        go("servers");
+        see("#routers", "router-1", "alive", ProcessRecord.VERSION, "TLS is off");
+        see("#control-planes", "leader");
+    }
+
+    /// Edits the real responses, because such a cluster would take minutes to build.
+    private void viewLargeClusterInTrouble() throws Exception {
+        browser.evaluate(
+                """
+                const edits = {
+                  cluster: ({ nodes }) => nodes.push(...Array(300).fill(nodes[0]), { ...nodes[0], id: 'lost', health: 'dead' }),
+                  events: ({ events }) => events.push({ at: Date.now(), kind: 'silent', node: 'lost', text: '' }),
+                  servers({ machines, servers }) {
+                    machines.push({ id: 'node-1', host: 'h', state: 'ACTIVE', alive: false, voter: true, replicas: 3 });
+                    servers.forEach((each) => each.certificates.push({ setting: 'tls-certificate', expiresAt: 1, issuer: `%s`, names: ['h'] }));
+                  },
+                };
+                const { json } = Response.prototype;
+                Response.prototype.json = async function () {
+                  const found = await json.call(this);
+                  if (this.ok) edits[new URL(this.url).pathname.split('/').pop()]?.(found);
+                  return found;
+                };
+                """
+                        .formatted(HOSTILE));
+        see("#machines", "down", "voter", "expired");
+        click("#routers button");
+        see("dialog", "tls-certificate", HOSTILE);
+        requireReadable("servers");
+        go("activity");
+        see("#events", "down");
+        go("");
+        until("/^lost.*down/s.test(nodes.rows[0]?.innerText) && nodes.rows.length < 20");
+        click(".more:not([hidden])");
+        until("nodes.rows.length > 300");
+    }
+
+    private void denyTheReadersChanges() throws Exception {
         logIn("reader", "localhost");
         go("tables/Orders/items");
         press("Open");
         deleteOpenItem();
         see("dialog [role=alert]", "reader", "dynamodb:DeleteItem");
+        go("tables/Orders");
+        press("Delete table");
+        confirm("Orders", "Delete");
+        see("dialog [role=alert]", "reader", "dynamodb:DeleteTable");
     }
 
     private void deleteOpenItem() throws Exception {
@@ -322,10 +459,14 @@ class ConsoleBrowserIT {
         until(
                 """
                 [...(document.querySelector('dialog:last-of-type') ?? main).querySelectorAll('button')].some((each) =>
-                  each.textContent === '%s' && !each.form?.ariaBusy && (each.focus(), each === document.activeElement))
+                  (each.ariaLabel ?? each.textContent) === '%s' && !each.form?.ariaBusy && (each.focus(), each === document.activeElement))
                 """
                         .formatted(label));
         browser.press("Enter");
+    }
+
+    private void click(String selector) throws Exception {
+        browser.evaluate("document.querySelector(\"" + selector + "\").click()");
     }
 
     private void enter(String selector, String text) throws Exception {
