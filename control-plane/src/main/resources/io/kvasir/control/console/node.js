@@ -29,5 +29,5 @@ export function nodePage(page, name) {
 export function nodeState(node) {
   if (node.health === 'unknown') return pill('no heartbeat yet');
   const states = [node.health === 'dead' && 'down', node.slow && 'slow', node.maintenance && 'maintenance', node.draining && 'draining'].filter(Boolean);
-  return [(states.length ? states : ['alive']).map((state) => [pill(state), ' ']), node.health === 'dead' && node.silentMs >= 0 && `for ${span(node.silentMs)}`];
+  return [(states.length ? states : ['alive']).map((state) => [pill(state), ' ']), node.health === 'dead' && node.silentMs >= 0 && h('small', {}, `for ${span(node.silentMs)}`)];
 }

@@ -31,8 +31,7 @@ export function partitionsPage(page) {
 /* The partitions of the cluster, or those with a replica on one node. */
 export function partitionsCard(page, node = '') {
   let order = 'heat';
-  const role = ['Role', (each) => each.replicas.find((replica) => replica.node === node)?.role];
-  const partitions = grid('partitions', node ? COLUMNS.toSpliced(2, 0, role) : COLUMNS, 'No partitions.', { rowsMax: ROWS_MAX });
+  const partitions = grid('partitions', node ? COLUMNS.toSpliced(2, 0, ['Role', (each) => roleOn(node, each)]) : COLUMNS, 'No partitions.', { rowsMax: ROWS_MAX });
   const reload = page.poll(4000, () => get('partitions', { order, limit: LOADED_MAX, node }),
     (found) => partitions.show(found.partitions, found.count > LOADED_MAX ? `The first ${LOADED_MAX} of ${count(found.count)} partitions.` : undefined));
   const orders = choice('Order', { heat: 'Busiest', size: 'Largest', key: 'By key' }, order, (chosen) => {
@@ -40,6 +39,12 @@ export function partitionsCard(page, node = '') {
     reload();
   });
   return card(node ? 'Partitions' : 'Placement and load', orders, partitions);
+}
+
+/* A node that is down cannot report that it has lost a leadership. */
+function roleOn(node, { leader, replicas }) {
+  const role = replicas.find((replica) => replica.node === node)?.role;
+  return role === 'leader' && leader !== node ? 'former leader' : role;
 }
 
 async function explain(id) {
