@@ -21,9 +21,9 @@ enum ExpectedError {
             FaultKind.POWER_CUT_ALL),
     /// The error that ext4 reports for a block past the end of a shrunken device.
     LOST_DISK("Cannot allocate memory", FaultKind.DISK_OUTAGE),
-    /// The replica is rebuilt from the others.
+    /// The replica is rebuilt from the others. Up to 0.4.0, `Replicas` logs this.
     DAMAGED_LOG(
-            "logger=(Replicas|SyncJournal) .* is damaged ",
+            "logger=(ReplicaStorage|Replicas|SyncJournal) .* is damaged ",
             FaultKind.LOST_LOG,
             FaultKind.TORN_LOG,
             FaultKind.FLIPPED_LOG,

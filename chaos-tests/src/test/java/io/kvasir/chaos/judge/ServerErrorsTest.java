@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.chaos.cluster.LogWatch.LoggedError;
 import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.fault.FaultRecord;
+import io.kvasir.node.replica.ReplicaStorage;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,19 @@ class ServerErrorsTest {
         assertThat(ServerErrors.check(1, List.of(), List.of(complaint), List.of(flip)).holds())
                 .isTrue();
         assertThat(logged("node-2", 105, lost).holds()).isFalse();
+    }
+
+    @Test
+    void expectsDamagedLogFromTheClassThatOpensReplicas() {
+        String damaged =
+                "level=ERROR logger=%s thread=main msg=\"partition p3 is damaged and is not started"
+                        .formatted(ReplicaStorage.class.getSimpleName());
+        FaultRecord torn =
+                new FaultRecord(
+                        FaultKind.TORN_LOG, "node-2", 100 * S, 110 * S, "", Optional.empty());
+        LoggedError complaint = new LoggedError("node-2", 105 * S, damaged);
+        assertThat(ServerErrors.check(1, List.of(), List.of(complaint), List.of(torn)).holds())
+                .isTrue();
     }
 
     private static Verdict logged(String server, long second, String text) {
