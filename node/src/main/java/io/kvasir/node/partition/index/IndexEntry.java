@@ -45,7 +45,7 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
                     if (index.projection().kind() == IndexProjection.Kind.ALL) {
                         return new IndexEntry(key, item.attributes(), item.sizeBytes());
                     }
-                    Item projected = projected(item, shown(rules, index));
+                    Item projected = projected(item, projectedNames(rules, index));
                     return new IndexEntry(
                             key,
                             Bytes.ofOwned(StoredForm.of(projected).toByteArray()),
@@ -54,13 +54,13 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
     }
 
     private static IndexEntry ofVector(TableRules rules, Index index, Bytes key, StoredItem item) {
-        Item shown =
+        Item projection =
                 index.projection().kind() == IndexProjection.Kind.ALL
                         ? ItemCodec.fromBytes(ItemCodec.toWire(item.attributes()))
-                        : projected(item, shown(rules, index));
+                        : projected(item, projectedNames(rules, index));
         String attribute = index.vector().orElseThrow().attribute();
-        float[] vector = VectorValues.vector(index, shown::get).orElseThrow();
-        Item others = shown.without(attribute);
+        float[] vector = VectorValues.vector(index, projection::get).orElseThrow();
+        Item others = projection.without(attribute);
         return new IndexEntry(
                 key,
                 VectorEntry.of(
@@ -88,7 +88,7 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
         return index.projection().kind() == IndexProjection.Kind.ALL
                 ? item.sizeBytes() == other.sizeBytes()
                         && ItemComparison.areEqual(item.attributes(), other.attributes())
-                : shown(rules, index).stream()
+                : projectedNames(rules, index).stream()
                         .map(Bytes::utf8)
                         .allMatch(name ->
                                 ItemComparison.isSameIn(
@@ -108,7 +108,7 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
     }
 
     /// Returns the names of the projected attributes of an index whose projection is not `ALL`.
-    private static SequencedSet<String> shown(TableRules rules, Index index) {
+    private static SequencedSet<String> projectedNames(TableRules rules, Index index) {
         SequencedSet<String> names = new LinkedHashSet<>(rules.keyAttributes());
         index.partitionKey().stream().map(KeyAttribute::name).forEach(names::add);
         index.sortKey().stream().map(KeyAttribute::name).forEach(names::add);
