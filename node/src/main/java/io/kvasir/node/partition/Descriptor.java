@@ -9,6 +9,7 @@ import io.kvasir.node.partition.format.ByteWriter;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
+import org.jspecify.annotations.Nullable;
 
 /// The identity of a replica's partition: its id, epoch and key range.
 public record Descriptor(PartitionId partition, Epoch epoch, KeyRange range) {
@@ -29,6 +30,13 @@ public record Descriptor(PartitionId partition, Epoch epoch, KeyRange range) {
             value.bytes(end);
         }
         return new Mutation.Put(KEY, Checksum.seal(KEY, value.toArray()));
+    }
+
+    /// Decodes a store's record; returns null unless it is the descriptor.
+    ///
+    /// @throws CorruptionException if the value is corrupt
+    public static @Nullable Descriptor of(Bytes key, Bytes value) {
+        return key.equals(KEY) ? decode(value) : null;
     }
 
     /// @throws CorruptionException if the value is corrupt

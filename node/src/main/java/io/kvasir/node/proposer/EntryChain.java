@@ -56,12 +56,19 @@ final class EntryChain {
     record Evaluated(Submission.Operation operation, CommandOutcome outcome, boolean changes) {}
 
     /// A proposed entry whose outcome is not yet known.
+    ///
+    /// @param state the applied state that it was evaluated on
     record InFlight(
             EntryChain chain,
+            PartitionState state,
             Entry entry,
             List<Evaluated> operations,
             SystemCommand.@Nullable Pending system,
-            long proposedAtNanos) {}
+            long proposedAtNanos) {
+        boolean isExclusive() {
+            return system != null && system.command().isExclusive();
+        }
+    }
 
     /// Returns the view for one evaluation: the store as it will be once all earlier mutations are
     /// applied.

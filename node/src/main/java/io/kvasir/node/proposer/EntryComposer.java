@@ -120,7 +120,7 @@ final class EntryComposer {
                         hybridTime,
                         builder.mutations());
         chain.last = lastNumber;
-        return new InFlight(chain, entry, evaluated, system, clock.nanos().getAsLong());
+        return new InFlight(chain, state, entry, evaluated, system, clock.nanos().getAsLong());
     }
 
     /// Allows large entries only once all replicas can read them.

@@ -1,6 +1,7 @@
 package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Invariant;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreReader.Lookup;
@@ -26,6 +27,9 @@ public interface LedPartition {
 
     /// Stops the replica from serving, because evaluation found corrupt data.
     void quarantine(CorruptionException cause);
+
+    /// Reports that an entry was not appended because of a bug. The replica continues.
+    void report(Invariant.Violation violation);
 
     /// Terminates the process after a bug or a storage failure.
     void fail(Throwable cause);

@@ -1,5 +1,6 @@
 package io.kvasir.node.proposer;
 
+import io.kvasir.model.Invariant;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.Level;
@@ -336,7 +337,16 @@ public final class Proposer {
 
     private void append(InFlight inFlight) {
         EntryChain current = inFlight.chain();
-        current.inFlight++;
+        int others = current.inFlight++;
+        try {
+            EntryInvariants.check(inFlight, others);
+        } catch (Invariant.Violation violation) {
+            // The entry is in no log. Ending the process would not help: the next leader would
+            // evaluate the same work.
+            partition.report(violation);
+            onResolved(inFlight, new AppendResult.Rejected("its entry violates an invariant"));
+            return;
+        }
         current.mayFollow = current.full || inFlight.operations().size() <= FEW_OPERATIONS;
         byte[] bytes = inFlight.entry().encode(level.get());
         metrics.batchOperations.record(inFlight.operations().size());
@@ -403,7 +413,7 @@ public final class Proposer {
 
     private static void finishSystem(InFlight inFlight, boolean done) {
         if (inFlight.system() != null) {
-            if (inFlight.system().command().isExclusive()) {
+            if (inFlight.isExclusive()) {
                 inFlight.chain().blocked = false;
             }
             inFlight.system().done().complete(done);

@@ -1,6 +1,7 @@
 package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Invariant;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -218,6 +219,11 @@ public final class Replica implements LedPartition {
             LOG.error("partition {} is damaged and no longer served", partition(), cause);
             new StepDown(log, timers()).start();
         }
+    }
+
+    @Override
+    public void report(Invariant.Violation violation) {
+        faults.report("partition " + partition() + " has rejected its own entry", violation);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.kvasir.node.proposer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Invariant;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.model.key.GlobalKey;
@@ -111,6 +112,11 @@ class ProposerFairnessTest {
         @Override
         public void quarantine(CorruptionException cause) {
             fail(cause);
+        }
+
+        @Override
+        public void report(Invariant.Violation violation) {
+            fail(violation);
         }
 
         @Override

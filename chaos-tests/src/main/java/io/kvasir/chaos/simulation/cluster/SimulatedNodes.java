@@ -17,6 +17,7 @@ import io.kvasir.node.proposer.DiskAdmission;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerFactory;
 import io.kvasir.node.proposer.ProposerMetrics;
+import io.kvasir.node.replica.FaultHandler;
 import io.kvasir.node.replica.MoveSteps;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
@@ -208,6 +209,21 @@ public final class SimulatedNodes {
                 mutation -> writeObserver.accept(mutation), range -> scanObserver.accept(range));
     }
 
+    /// A bug fails the run even if the node can continue.
+    private FaultHandler faultsOf(SimulatedServer server) {
+        return new FaultHandler() {
+            @Override
+            public void fail(String message, Throwable cause) {
+                errors.add(server.node() + ": " + message + ": " + cause);
+            }
+
+            @Override
+            public void report(String message, Throwable cause) {
+                fail(message, cause);
+            }
+        };
+    }
+
     private Replicas run(SimulatedServer server) {
         SimulatedHost host = network.start(server.node());
         Agent agent = agents.apply(this, host);
@@ -218,8 +234,7 @@ public final class SimulatedNodes {
                         disk(server.node()).mount(flushes, server::isRunning),
                         server,
                         snapshotSourceFor(server),
-                        (message, cause) ->
-                                errors.add(server.node() + ": " + message + ": " + cause),
+                        faultsOf(server),
                         MoveSteps.NONE);
         ProposerFactory proposers =
                 new ProposerFactory(
