@@ -30,9 +30,10 @@ public interface StateMachine {
         return 0;
     }
 
-    /// Replaces the whole state with a snapshot from `source` that includes `atLeast`. Called when
-    /// the leader's log no longer has the entries that this replica needs. It blocks on a dedicated
-    /// thread, and nothing is applied meanwhile. The snapshot is durable on return.
+    /// Replaces the whole state with a snapshot from `source` that includes `atLeast`. That is
+    /// never below the applied position. Called when the leader's log no longer has the entries
+    /// that this replica needs. It blocks on a dedicated thread, and nothing is applied meanwhile.
+    /// The snapshot is durable on return.
     ///
     /// @return the position of the installed snapshot
     /// @throws IOException if the transfer failed and the state is unchanged; it is retried after a

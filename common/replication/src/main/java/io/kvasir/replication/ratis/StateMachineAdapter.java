@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Invariant;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
@@ -308,7 +309,7 @@ final class StateMachineAdapter extends BaseStateMachine
 
     private void expect(LogPosition position) {
         if (position.index() != applied.index() + 1) {
-            throw new IllegalStateException(position + " came after " + applied);
+            throw Invariant.APPLY_ORDER.violated(position + " came after " + applied);
         }
     }
 
@@ -393,7 +394,9 @@ final class StateMachineAdapter extends BaseStateMachine
         LogPosition position;
         try {
             listener.installing();
-            position = copy(source, atLeast);
+            // A delayed notification may ask for less than this replica has applied since, and the
+            // leader may have applied less too.
+            position = copy(source, atLeast.compareTo(applied) < 0 ? applied : atLeast);
             replaced = true;
             replacedNanos = System.nanoTime();
             applied = position;

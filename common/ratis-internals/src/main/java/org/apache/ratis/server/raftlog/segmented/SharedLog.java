@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.kvasir.model.Invariant;
 import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.log.LogWriter;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.IOUtils;
@@ -152,6 +154,20 @@ public final class SharedLog implements RaftLog {
     }
 
     @Override
+    public CompletableFuture<Long> purge(long suggestedIndex) {
+        SnapshotInfo flushed = server.getStateMachine().getLatestSnapshot();
+        long durable = flushed == null ? 0 : flushed.getIndex();
+        if (suggestedIndex <= durable) {
+            return log.purge(suggestedIndex);
+        }
+        Invariant.Violation violation =
+                Invariant.LOG_PURGE.violated(
+                        "purging to " + suggestedIndex + ", with " + durable + " flushed");
+        server.getStateMachine().event().notifyLogFailed(violation, null);
+        return CompletableFuture.failedFuture(violation);
+    }
+
+    @Override
     public void close() throws IOException {
         closing = true;
         if (log.isOpened()) {
@@ -196,11 +212,6 @@ public final class SharedLog implements RaftLog {
     @Override
     public CompletableFuture<Long> truncate(long index) {
         return log.truncate(index);
-    }
-
-    @Override
-    public CompletableFuture<Long> purge(long suggestedIndex) {
-        return log.purge(suggestedIndex);
     }
 
     @Override

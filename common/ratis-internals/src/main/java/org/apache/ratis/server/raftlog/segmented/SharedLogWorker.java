@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.kvasir.model.Invariant;
 import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.internals.PrivateMember;
 import io.kvasir.replication.log.LogBatch;
@@ -179,7 +180,17 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
 
     @Override
     Task truncate(TruncationSegments segments, long index) {
-        return add(new FileChange(index, () -> truncate(segments)));
+        long committed = server.getRaftLog().getLastCommittedIndex();
+        // The writer thread throws, which fails the log and all later writes.
+        Change change =
+                () -> {
+                    if (index <= committed) {
+                        throw Invariant.LOG_TRUNCATION.violated(
+                                "truncating from " + index + ", with " + committed + " committed");
+                    }
+                    truncate(segments);
+                };
+        return add(new FileChange(index, change));
     }
 
     @Override
