@@ -1,6 +1,7 @@
 package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Invariant;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
@@ -15,6 +16,7 @@ import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader.Direction;
@@ -216,7 +218,7 @@ final class PartitionStateMachine implements StateMachine {
             List<Mutation> mutations = new ArrayList<>(Splits.removal(split.range()));
             mutations.addAll(StrayEntries.left(before.tables()));
             mutations.addAll(after.splitMutations(before));
-            store.write(mutations);
+            writeLocally(mutations);
             state = after;
         }
     }
@@ -229,7 +231,7 @@ final class PartitionStateMachine implements StateMachine {
         synchronized (writing) {
             boolean may = state.descriptor().equals(found) && StrayEntries.mayGo(state);
             if (may) {
-                store.write(mutations);
+                writeLocally(mutations);
             }
             return may;
         }
@@ -248,7 +250,7 @@ final class PartitionStateMachine implements StateMachine {
                 return false;
             }
             boolean hasFiles = store.storedBytes(removedRange.get()) >= RECLAIMED_BYTES_MIN;
-            store.write(
+            writeLocally(
                     List.of(
                             new Mutation.DeleteRange(
                                     range.start(), Objects.requireNonNull(range.end()))));
@@ -263,8 +265,29 @@ final class PartitionStateMachine implements StateMachine {
     void reclaim(SplitManifest split) {
         synchronized (writing) {
             if (state.splits().containsKey(split.child())) {
-                store.reclaim(Splits.items(split.range()));
+                KeyRange items = Splits.items(split.range());
+                requireNoOwnItems(items);
+                store.reclaim(items);
             }
+        }
+    }
+
+    /// Writes mutations that are in no log. The caller holds `writing`.
+    private void writeLocally(List<Mutation> mutations) {
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.DeleteRange(Bytes start, Bytes end)) {
+                requireNoOwnItems(new KeyRange(start, end));
+            } else if (mutation instanceof Mutation.Delete(Bytes key, _) && Space.ITEM.holds(key)) {
+                requireNoOwnItems(new KeyRange(key, key.successor()));
+            }
+        }
+        store.write(mutations);
+    }
+
+    private void requireNoOwnItems(KeyRange deleted) {
+        if (deleted.overlaps(Splits.items(state.range()))) {
+            throw Invariant.LOCAL_DELETION.violated(
+                    "the store keys " + deleted + " include items of " + state.descriptor());
         }
     }
 
@@ -370,20 +393,14 @@ final class PartitionStateMachine implements StateMachine {
             snapshots.pull(source.replica().node(), partition(), atLeast.index(), incoming);
             LogPosition position = incoming.finished();
             synchronized (writing) {
+                requireSuccessor(incoming.partition(), position);
                 visible = position.index();
                 rings.recordSnapshot(visible);
                 snapshot.commit();
                 if (tokens != null) {
                     tokens.onLoaded();
                 }
-                PartitionState installed = load(store);
-                if (installed == null || !installed.partition().equals(partition())) {
-                    throw new IllegalStateException(
-                            "the snapshot of partition "
-                                    + partition()
-                                    + " belongs to "
-                                    + installed);
-                }
+                PartitionState installed = Objects.requireNonNull(load(store));
                 finishClearing(store, installed);
                 // Snapshots omit strays.
                 store.write(List.of(StrayEntries.cleaned(installed.descriptor())));
@@ -400,6 +417,14 @@ final class PartitionStateMachine implements StateMachine {
             throw new IOException("the replica was removed while receiving its snapshot", e);
         } finally {
             copying = null;
+        }
+    }
+
+    private void requireSuccessor(@Nullable PartitionId owner, LogPosition snapshot) {
+        if (!partition().equals(owner) || snapshot.index() < state.applied().index()) {
+            throw Invariant.SNAPSHOT_ORDER.violated(
+                    "a snapshot of %s at %s would replace %s at %s"
+                            .formatted(owner, snapshot, partition(), state.applied()));
         }
     }
 

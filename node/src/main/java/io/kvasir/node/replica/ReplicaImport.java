@@ -3,6 +3,8 @@ package io.kvasir.node.replica;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.Descriptor;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.StagedSnapshot;
@@ -22,6 +24,7 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
     private final StagedSnapshot snapshot;
     private final HashStream64 ofChunks = Hashing.xxh3_64().hashStream();
     private volatile @Nullable LogPosition position;
+    private @Nullable PartitionId partition;
     private @Nullable Bytes lastKey;
     private long received;
     private volatile long bytes;
@@ -58,6 +61,11 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
                     "the snapshot ended after " + received + " records, without a trailer");
         }
         return position;
+    }
+
+    /// The partition that the records belong to; null if they have no descriptor.
+    @Nullable PartitionId partition() {
+        return partition;
     }
 
     private void header(ReplicaHeader header) throws IOException {
@@ -100,6 +108,10 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
         }
         if (lastKey == null && !Objects.equals(position, PartitionState.position(key, value))) {
             throw new IOException("the header's log position does not match the records");
+        }
+        Descriptor descriptor = Descriptor.of(key, value);
+        if (descriptor != null) {
+            partition = descriptor.partition();
         }
         lastKey = key;
         snapshot.put(key, PartitionState.copied(key, value));

@@ -1,5 +1,6 @@
 package io.kvasir.node.replica;
 
+import io.kvasir.model.Invariant;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.partition.PartitionState;
@@ -65,7 +66,7 @@ public final class ReplicaStorage {
             boolean hasLog = logs.remove(partition);
             if (!hasLog && isLeftover(partition)) {
                 LOG.info("partition {} has no log here: its store is dropped", partition);
-                stores.drop(partition);
+                dropLeftover(partition);
             } else if (!hasLog) {
                 LOG.warn("partition {} has no log here: its store is kept", partition);
                 stopped.accept(partition);
@@ -139,7 +140,7 @@ public final class ReplicaStorage {
             Function<PartitionStateMachine, ReplicatedLog> start,
             Runner runner) {
         PartitionId partition = state.partition();
-        stores.drop(partition);
+        dropLeftover(partition);
         PartitionStateMachine machine = createStore(state);
         moveSteps.reached(Step.STORED, partition);
         ReplicatedLog log = start.apply(machine);
@@ -173,6 +174,14 @@ public final class ReplicaStorage {
 
     private ReplicatedLog createLog(PartitionStateMachine machine, List<Member> members) {
         return server.create(group(machine.partition()), members, machine);
+    }
+
+    /// Drops the store of a replica whose creation or removal was interrupted, if there is one.
+    void dropLeftover(PartitionId partition) {
+        if (hasLog(partition)) {
+            throw Invariant.LEFTOVER_STORE.violated("partition " + partition + " has a log here");
+        }
+        stores.drop(partition);
     }
 
     /// Deletes a replica's log, then its store. Idempotent.

@@ -60,7 +60,7 @@ final class SplitWork {
                 // keys.
                 parent.quarantine(e);
                 if (!storage.hasLog(split.child())) {
-                    stores.drop(split.child());
+                    storage.dropLeftover(split.child());
                 }
                 return;
             }
@@ -78,7 +78,7 @@ final class SplitWork {
             return;
         }
         // A store without a log is the leftover of an interrupted attempt.
-        stores.drop(child);
+        storage.dropLeftover(child);
         if (storage.wasRemoved(child)) {
             // The child was removed from this node, and a new parent replica is replaying its log.
             // If the child returns, it does so by its own assignment.
@@ -102,7 +102,7 @@ final class SplitWork {
         PartitionState copied = PartitionStateMachine.load(store);
         SplitManifest found = copied == null ? null : copied.splits().get(split.child());
         if (copied == null || found == null || found.phase() != Phase.SEED) {
-            stores.drop(split.child());
+            storage.dropLeftover(split.child());
             return false;
         }
         if (Safeguard.CHILD_SEED.isOff()) {

@@ -12,7 +12,9 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.partition.Descriptor;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.split.Splits;
@@ -20,7 +22,11 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.node.store.rocksdb.RocksNodeStore;
+import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import java.io.IOException;
@@ -58,12 +64,7 @@ class PartitionStateMachineTest {
     @Test
     void remembersCorruptBlockFoundDuringSplit() throws IOException {
         try (RocksNodeStore stores = open()) {
-            PartitionStateMachine machine =
-                    PartitionStateMachine.create(
-                            stores.create(PARTITION),
-                            PartitionState.asFormed(PARTITION, Epoch.FIRST, KeyRange.ALL),
-                            NO_COPIES,
-                            NO_FAULTS);
+            PartitionStateMachine machine = create(stores, PARTITION, NO_COPIES);
             Mutation lock =
                     new Mutation.Put(LockRecord.key(Bytes.utf8("n")), Bytes.utf8("the lock"));
             machine.apply(new LogPosition(2, 2), entry(machine, List.of(lock)));
@@ -126,12 +127,7 @@ class PartitionStateMachineTest {
         KeyspaceId after = new KeyspaceId(6);
         PartitionId child = new PartitionId(7);
         try (RocksNodeStore stores = open()) {
-            PartitionStateMachine machine =
-                    PartitionStateMachine.create(
-                            stores.create(PARTITION),
-                            PartitionState.asFormed(PARTITION, Epoch.FIRST, KeyRange.ALL),
-                            NO_COPIES,
-                            NO_FAULTS);
+            PartitionStateMachine machine = create(stores, PARTITION, NO_COPIES);
             apply(machine, 2, Maintenance.dropKeyspace(machine.state(), before));
             Bytes cut = GlobalKey.of(after, Bytes.utf8("m"), Bytes.EMPTY);
             apply(machine, 3, Splits.split(machine.state(), Epoch.FIRST, cut, child, PEERS));
@@ -149,6 +145,73 @@ class PartitionStateMachineTest {
         }
     }
 
+    @Test
+    void deletesItemsOfItsOwnRangeOnlyThroughTheLog() {
+        PartitionId child = new PartitionId(7);
+        Bytes item = Space.ITEM.key(Bytes.utf8("c"));
+        try (RocksNodeStore stores = open()) {
+            PartitionStateMachine machine = create(stores, PARTITION, NO_COPIES);
+            apply(machine, 2, List.of(new Mutation.Put(item, Bytes.utf8("v"))));
+            Descriptor whole = machine.state().descriptor();
+            assertThatThrownBy(
+                            () -> machine.removeStrays(List.of(new Mutation.Delete(item)), whole))
+                    .hasMessageContaining("invariant local-deletion");
+
+            apply(
+                    machine,
+                    3,
+                    Splits.split(machine.state(), Epoch.FIRST, Bytes.utf8("b"), child, PEERS));
+            SplitManifest split = machine.state().splits().get(child);
+            PartitionState grown = machine.state().in(Epoch.FIRST.next().next(), KeyRange.ALL);
+            apply(machine, 4, List.of(grown.descriptorMutation()));
+
+            assertThatThrownBy(() -> machine.endSplit(split))
+                    .hasMessageContaining("invariant local-deletion");
+            assertThatThrownBy(() -> machine.reclaim(split))
+                    .hasMessageContaining("invariant local-deletion");
+            assertThat(machine.store().get(item, Tier.DISK)).isInstanceOf(Lookup.Found.class);
+        }
+    }
+
+    @Test
+    void keepsItsStoreIfSnapshotIsOlderOrOfAnotherPartition(@TempDir Path other)
+            throws IOException {
+        try (RocksNodeStore stores = open();
+                RocksNodeStore sources = open(other)) {
+            AtomicReference<PartitionStateMachine> source = new AtomicReference<>();
+            PartitionStateMachine machine = create(stores, PARTITION, exportOf(source));
+            machine.skip(new LogPosition(2, 2));
+            PartitionStateMachine foreign = create(sources, new PartitionId(4), NO_COPIES);
+            foreign.skip(new LogPosition(2, 3));
+            PartitionStateMachine lagging = create(sources, PARTITION, NO_COPIES);
+
+            for (PartitionStateMachine each : List.of(foreign, lagging)) {
+                source.set(each);
+                assertThatThrownBy(() -> machine.install(PEERS.getFirst(), LogPosition.NONE))
+                        .hasMessageContaining("invariant snapshot-order");
+                assertThat(machine.durablePosition().index()).isEqualTo(2);
+            }
+            lagging.skip(new LogPosition(2, 2));
+            assertThat(machine.install(PEERS.getFirst(), LogPosition.NONE).index()).isEqualTo(2);
+        }
+    }
+
+    private static SnapshotSource exportOf(AtomicReference<PartitionStateMachine> source) {
+        return (_, _, atLeast, incoming) -> {
+            List<ReplicaChunk> chunks = new ArrayList<>();
+            ReplicaExport.run(source.get().store(), atLeast, chunks::add);
+            for (ReplicaChunk chunk : chunks) {
+                incoming.accept(chunk);
+            }
+        };
+    }
+
+    private static PartitionStateMachine create(
+            RocksNodeStore stores, PartitionId partition, SnapshotSource snapshots) {
+        PartitionState first = PartitionState.asFormed(partition, Epoch.FIRST, KeyRange.ALL);
+        return PartitionStateMachine.create(stores.create(partition), first, snapshots, NO_FAULTS);
+    }
+
     private static void apply(PartitionStateMachine machine, long index, List<Mutation> changes) {
         PartitionState state = machine.state();
         Entry entry = new Entry(2, index, state.numberWithin(2), state.epoch(), 7, changes);
@@ -156,6 +219,10 @@ class PartitionStateMachineTest {
     }
 
     private RocksNodeStore open() {
+        return open(directory);
+    }
+
+    private static RocksNodeStore open(Path directory) {
         return RocksNodeStore.open(directory, new RocksNodeStore.Config(16 << 20, 8 << 20, false));
     }
 
