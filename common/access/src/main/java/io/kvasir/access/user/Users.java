@@ -123,7 +123,7 @@ public final class Users {
         return List.copyOf(byName.values());
     }
 
-    /// Returns a digest of everything except the secrets.
+    /// Returns a digest of everything except short secrets.
     public String digest() {
         return digest;
     }

@@ -6,22 +6,31 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import java.util.Map;
 
-/// The digest by which servers compare their users. Secrets are left out, so that it cannot confirm
-/// a guess. So are the order of members, and the way in which a machine fetches an issuer's keys.
+/// The digest by which servers compare their users. Short secrets are left out, so that it cannot
+/// confirm a guess. So are the order of members, and the way in which a machine fetches an issuer's
+/// keys.
 final class UsersDigest {
+    /// Generated secrets and all session keys have this length or more.
+    private static final int SECRET_CHARS_MIN = 32;
+
     private UsersDigest() {}
 
     /// @param file the root of a users file
     static String of(JsonNode file) {
         ObjectNode open = file.deepCopy();
-        open.retain("users", "roles", "issuers", "console");
-        open.path("users").forEach(user -> user.path("keys").forEach(key -> retain(key, "id")));
+        open.retain("users", "roles", "issuers", "console", "sessionKeys");
+        open.path("users").forEach(user -> user.path("keys").forEach(UsersDigest::omitShortSecret));
         open.path("issuers").forEach(issuer -> retain(issuer, "url"));
         retain(open.path("console"), "issuer", "clientId", "scope");
-        open.put("sessionKeys", file.path("sessionKeys").size());
         Hasher hasher = Hashing.sha256().newHasher();
         add(hasher, open);
         return hasher.hash().toString();
+    }
+
+    private static void omitShortSecret(JsonNode key) {
+        if (key.path("secret").asText().length() < SECRET_CHARS_MIN) {
+            retain(key, "id");
+        }
     }
 
     private static void retain(JsonNode node, String... members) {

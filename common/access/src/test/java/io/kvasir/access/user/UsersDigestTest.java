@@ -11,15 +11,16 @@ class UsersDigestTest {
             """
             {"users": {"ann": {"keys": [{"id": "key-1", "secret": "SECRET-0123456789"}], "policies": {"p":
               {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"}]}}},
-              "bob": {}, "eve": {}},
+              "bob": {}, "eve": {},
+              "cy": {"keys": [{"id": "cy-1", "secret": "6f1ed002ab5595859014ebf0951522d9e3b0c442"}]}},
              "roles": {"reader": {"users": ["ann"]}},
              "issuers": {"i": {"url": "https://id.example", "keysUrl": "https://id.example/SECRET"}},
              "console": {"issuer": "i", "clientId": "c", "clientSecret": "SECRET", "url": "https://c.example"},
-             "sessionKeys": ["SECRET-0123456789-0123456789-0123456789"]}
+             "sessionKeys": ["session-0123456789-0123456789-0123456789"]}
             """;
 
     @Test
-    void dependsOnNoSecretAndNoOrderOfMembers() {
+    void dependsOnNoShortSecretAndNoOrderOfMembers() {
         String other =
                 FILE.replace("SECRET", "ANOTHER-ONE")
                         .replace("\"bob\": {}, \"eve\": {}", "\"eve\":{},\"bob\":{}");
@@ -30,6 +31,8 @@ class UsersDigestTest {
     @CsvSource({
         "bob, bea",
         "key-1, key-2",
+        "6f1ed002, 7f1ed002",
+        "session-0, session-1",
         "Allow, Deny",
         "reader, writer",
         "id.example, other.example"
