@@ -1,5 +1,7 @@
 package io.kvasir.access.oidc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.net.InetAddresses;
 import io.kvasir.access.syntax.StrictJson;
@@ -36,6 +38,7 @@ public record Issuer(
         String url, Optional<URI> keysUrl, Optional<Path> authority, Optional<Path> tokenFile) {
     static final int RESPONSE_BYTES_MAX = 256 << 10;
     static final int RESPONSE_SECONDS_MAX = 5;
+    private static final int TOKEN_BYTES_MAX = 64 << 10;
 
     /// @throws InvalidArgumentException if a member is invalid
     public static Issuer parse(JsonNode node) {
@@ -127,17 +130,24 @@ public record Issuer(
     private String get(URI location) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(location);
         if (tokenFile.isPresent()) {
-            String token = Files.readString(tokenFile.get()).strip();
-            if (!token.matches("[!-~]+")) {
-                throw new IOException(tokenFile.get() + " must hold one token");
-            }
-            request.header("Authorization", "Bearer " + token);
+            request.header("Authorization", "Bearer " + token(tokenFile.get()));
         }
         HttpResponse<String> response = send(request.build());
         if (response.statusCode() != 200) {
             throw new IOException(location + " returned the status " + response.statusCode());
         }
         return response.body();
+    }
+
+    /// Rejects any other content, such as a private key.
+    private static String token(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            String token = new String(in.readNBytes(TOKEN_BYTES_MAX), UTF_8).strip();
+            if (!token.matches("[!-~]+") || in.read() >= 0) {
+                throw new IOException(file + " must hold one token");
+            }
+            return token;
+        }
     }
 
     HttpResponse<String> send(HttpRequest request) throws IOException {

@@ -1,6 +1,5 @@
 package io.kvasir.access.user;
 
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.DocumentState;
 
@@ -25,7 +24,7 @@ public final class ClusterUsers {
                     DocumentState.newBuilder().setVersion(document.getVersion());
             try {
                 current = Users.parse(document.getText()).succeeding(current);
-            } catch (InvalidArgumentException e) {
+            } catch (RuntimeException e) {
                 current = Users.parse(UsersDocument.EMPTY).succeeding(current);
                 next.setProblem("denies all users, because it cannot read them: " + e.getMessage());
             }

@@ -52,6 +52,10 @@ public final class UsersDocument {
         throw new InvalidArgumentException("users must be a JSON object");
     }
 
+    public static boolean hasPlaceholders(String text) {
+        return text.contains('"' + PLACEHOLDER);
+    }
+
     /// A valid users file with a placeholder for each secret.
     public String redacted() {
         return redacted.toString();

@@ -121,6 +121,10 @@ public final class UsersFile implements AutoCloseable {
     }
 
     private Users load(String json) {
+        if (UsersDocument.hasPlaceholders(json)) {
+            throw new InvalidArgumentException(
+                    "it has the placeholders of `kvasir user export`, which anybody could guess, instead of secrets");
+        }
         Users users = Users.parse(json);
         LOG.info("loaded {} users from {}", users.all().size(), file);
         account.map(users::warnings)

@@ -2,6 +2,7 @@ package io.kvasir.access.oidc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.access.oidc.TokenException.Reason;
 import io.kvasir.testkit.TestIssuer;
@@ -215,5 +216,16 @@ class IdentityTokensTest {
         Files.writeString(file, "own\n");
         verify(server.token(NOW, POD));
         assertThat(server.requests()).hasSize(2).allMatch(each -> each.contains("Bearer own\n"));
+    }
+
+    @Test
+    void sendsNoFileThatIsNotAToken(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("token");
+        issuer = new Issuer(server.url(), Optional.empty(), Optional.empty(), Optional.of(file));
+        for (String content : List.of("-----BEGIN PRIVATE KEY-----", "a".repeat(100_000))) {
+            Files.writeString(file, content);
+            assertThatThrownBy(issuer::keys).hasMessageContaining("must hold one token");
+        }
+        assertThat(server.requests()).isEmpty();
     }
 }

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.proto.internal.v1.ConfigDocument;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,14 +89,27 @@ class UsersDocumentTest {
                 .containsExactly("ann", "bob", "di");
     }
 
-    @Test
-    void anUnreadableVersionDeniesEverybody() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"groups\": {}",
+                "\"issuers\": {\"i\": {\"url\": \"https://login.example\", \"tokenFile\": \"\\u0000\"}}"
+            })
+    void anUnreadableVersionDeniesEverybody(String member) {
         ClusterUsers users = new ClusterUsers();
         assertThat(users.update(stored(1, FILE.formatted(SESSION_KEY))).getProblem()).isEmpty();
         assertThat(users.current().secrets()).hasSize(2);
 
-        assertThat(users.update(stored(2, "{\"users\": {}, \"groups\": {}}")).getProblem())
+        assertThat(users.update(stored(2, "{\"users\": {}, " + member + "}")).getProblem())
                 .contains("denies all");
         assertThat(users.current().secrets()).isEmpty();
+    }
+
+    @Test
+    void anExportIsNoUsersFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("users.json"), document.redacted());
+
+        assertThatThrownBy(() -> UsersFile.watch(file, new SimpleMeterRegistry()).close())
+                .hasMessageContaining("placeholders");
     }
 }
