@@ -21,6 +21,8 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.router.app.Router;
 import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -274,6 +276,26 @@ class ClusterConfigIT {
         }
         assertThat(Files.getPosixFilePermissions(directory.resolve("cp")))
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        try (KvasirClient client = client("a", OWNER)) {
+            assertThatThrownBy(() -> setArchive(client, "a"))
+                    .hasMessageContaining("private to the router");
+            // Only the other router knows that this directory is private.
+            setArchive(client, "b");
+        }
+        try (KvasirClient client = client("b", ann)) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> client.backups().list())
+                                    .hasMessageContaining("private to the router"));
+        }
+    }
+
+    private void setArchive(KvasirClient client, String name) {
+        client.admin()
+                .changeSettings(
+                        ChangeSettingsRequest.newBuilder()
+                                .putSet("archives", "b=file:" + directory.resolve(name))
+                                .build());
     }
 
     private boolean hasRecovery() {

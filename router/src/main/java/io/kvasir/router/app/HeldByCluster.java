@@ -11,6 +11,7 @@ import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
 import io.kvasir.router.config.ArchivesCheck;
 import io.kvasir.router.config.ConfigEditor;
+import io.kvasir.router.config.PrivateFiles;
 import io.kvasir.routing.ControlPlaneCalls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.config.AppliedSettings;
@@ -24,10 +25,13 @@ import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.tls.ServerTls;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +42,7 @@ final class HeldByCluster {
     private final RouterConfig own;
     private final AppliedSettings<RouterConfig> settings;
     private final ConfigFollower follower;
+    private final PrivateFiles privateFiles;
     private final ClusterUsers users = new ClusterUsers();
     private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
 
@@ -53,6 +58,7 @@ final class HeldByCluster {
                         .orElseThrow(() ->
                                 new SettingsException(
                                         "cluster-config needs map-cache, beside which the router keeps its copy of the users"));
+        privateFiles = privateFiles(own, mapCache);
         settings =
                 new AppliedSettings<>(
                         "router",
@@ -66,6 +72,27 @@ final class HeldByCluster {
 
     static ConfigFile file(Path mapCache) {
         return new ConfigFile(Path.of(mapCache + ".config"));
+    }
+
+    /// The directory of the map is a router's data directory, and under `kvasir start` its
+    /// machine's. `/proc` has the environment, and links to all open files.
+    private static PrivateFiles privateFiles(RouterConfig own, Path mapCache) {
+        return new PrivateFiles(
+                Stream.of(
+                                Optional.ofNullable(mapCache.toAbsolutePath().getParent()),
+                                Optional.of(Path.of("/proc")),
+                                own.security().tls().files().key(),
+                                own.security().tls().clientFiles().key(),
+                                own.security().users(),
+                                own.dynamodb().credentials(),
+                                own.jobs().regions())
+                        .flatMap(Optional::stream)
+                        .toList());
+    }
+
+    /// The router's own setting may name any directory.
+    private PrivateFiles excludedFrom(List<String> archives) {
+        return archives.equals(own.jobs().archives()) ? PrivateFiles.NONE : privateFiles;
     }
 
     private static RouterConfig parse(RouterConfig own, Settings given) {
@@ -99,7 +126,8 @@ final class HeldByCluster {
     void follow(JobServices jobs, AccessControl access, SlowRequests slow, Closing parts) {
         Consumer<RouterConfig> router =
                 changed -> {
-                    jobs.useArchives(changed.jobs().archives());
+                    List<String> archives = changed.jobs().archives();
+                    jobs.useArchives(archives, excludedFrom(archives));
                     access.setAuditLevel(changed.security().audit());
                     slow.setThreshold(changed.slowRequest());
                 };
@@ -152,6 +180,7 @@ final class HeldByCluster {
                 core.controlPlane(),
                 follower::current,
                 localKeys,
+                privateFiles,
                 change -> {
                     RouterConfig changed = settings.preview(change.getSetMap());
                     String archives = ClusterSetting.ARCHIVES.key();
@@ -159,7 +188,8 @@ final class HeldByCluster {
                         ArchivesCheck.require(
                                 config().jobs().archives(),
                                 changed.jobs().archives(),
-                                core.map().tables());
+                                core.map().tables(),
+                                excludedFrom(changed.jobs().archives()));
                     }
                 });
     }

@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.BulkAccess;
 import io.kvasir.router.cache.RouterCache;
+import io.kvasir.router.config.PrivateFiles;
 import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.Features;
 import io.kvasir.router.grpc.BackupsService;
@@ -80,7 +81,6 @@ final class JobServices {
         runner = new JobRunner(jobs);
         backups.measure(registry);
         transfers = new Transfers(core, jobs, archives, backups, backups::parts);
-
         bulk = new BulkJobs(BulkContext.of(core, jobs, cache.dataWithExpired(), archives));
         tables = core.tables();
         region = config.dynamodb().region();
@@ -90,7 +90,7 @@ final class JobServices {
                         new MultiRegion(
                                 region, config.jobs().regions(), core, jobs, runner, registry));
         try {
-            useArchives(config.jobs().archives());
+            useArchives(config.jobs().archives(), PrivateFiles.NONE);
         } catch (InvalidArgumentException e) {
             throw new SettingsException(String.valueOf(e.getMessage()));
         }
@@ -99,11 +99,12 @@ final class JobServices {
     /// Applies the setting `archives`. A router takes no jobs on archives before it has one.
     ///
     /// @throws InvalidArgumentException if one is unusable; nothing is changed
-    synchronized void useArchives(List<String> setting) {
+    synchronized void useArchives(List<String> setting, PrivateFiles excluded) {
         if (setting.equals(locations)) {
             return;
         }
-        Archives next = MountedDirectory.guard(Archives.parse(setting), jobs);
+        Archives next =
+                MountedDirectory.guard(Archives.parse(setting), jobs, excluded::requireApart);
         Archives unused = next;
         try {
             backups.use(next);

@@ -5,6 +5,7 @@ import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.Errors;
@@ -24,19 +25,19 @@ public final class ArchivesCheck {
 
     /// @throws InvalidArgumentException if an archive is unusable, or would lose its encryption or
     ///   the history of a table
-    public static void require(List<String> before, List<String> after, Collection<Table> tables) {
-        Map<String, List<Table>> users =
-                tables.stream()
-                        .filter(table -> table.managed().recovery().isPresent())
-                        .collect(
-                                Collectors.groupingBy(
-                                        table -> table.managed().recovery().orElseThrow().archive(),
-                                        HashMap::new,
-                                        Collectors.toList()));
+    public static void require(
+            List<String> before,
+            List<String> after,
+            Collection<Table> tables,
+            PrivateFiles excluded) {
+        Map<String, List<Table>> users = byArchive(tables);
         try (Archives old = Archives.parse(before);
                 Archives next = Archives.parse(after)) {
             for (int i = 0; i < after.size(); i++) {
                 Archive archive = next.all().get(i);
+                if (archive.store() instanceof DirectoryObjectStore directory) {
+                    probe(archive, () -> excluded.requireApart(directory.root()));
+                }
                 BackupStore store = BackupStore.of(archive);
                 if (!store.isEncrypted()
                         && old.all().stream()
@@ -61,6 +62,16 @@ public final class ArchivesCheck {
                     "table %s uses the archive %s for point-in-time recovery; keep that archive, or switch the recovery off first"
                             .formatted(archived.getFirst().name(), name));
         });
+    }
+
+    private static Map<String, List<Table>> byArchive(Collection<Table> tables) {
+        return tables.stream()
+                .filter(table -> table.managed().recovery().isPresent())
+                .collect(
+                        Collectors.groupingBy(
+                                table -> table.managed().recovery().orElseThrow().archive(),
+                                HashMap::new,
+                                Collectors.toList()));
     }
 
     /// One readable manifest shows that the location and the key are right.

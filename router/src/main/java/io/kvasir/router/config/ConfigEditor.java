@@ -48,6 +48,7 @@ public record ConfigEditor(
         ControlPlaneClient controlPlane,
         Supplier<ClusterConfig> copy,
         Set<String> localKeys,
+        PrivateFiles privateFiles,
         Consumer<ChangeSettingsRequest> settingsCheck) {
     /// A document must fit in one entry of the control plane's log.
     static final int USERS_BYTES_MAX = 1_000_000;
@@ -87,6 +88,9 @@ public record ConfigEditor(
                             .formatted(bytes, USERS_BYTES_MAX));
         }
         Users users = Users.parse(after);
+        users.roles()
+                .issuers()
+                .forEach(issuer -> issuer.tokenFile().ifPresent(privateFiles::requireApart));
         for (String id : localKeys) {
             if (users.byKey(id).isPresent()) {
                 throw new InvalidArgumentException(

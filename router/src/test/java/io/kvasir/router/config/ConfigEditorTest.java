@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.UsersDocument;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +17,13 @@ class ConfigEditorTest {
                     .formatted(User.ADMIN_POLICY);
 
     private static void check(String after, String... localKeys) {
-        new ConfigEditor(null, null, Set.of(localKeys), null).check(ADMIN, after);
+        new ConfigEditor(
+                        null,
+                        null,
+                        Set.of(localKeys),
+                        new PrivateFiles(List.of(Path.of("data"))),
+                        null)
+                .check(ADMIN, after);
     }
 
     @Test
@@ -30,6 +38,17 @@ class ConfigEditorTest {
     void rejectsALocalKey() {
         assertThatThrownBy(() -> check(ADMIN, "ann-1"))
                 .hasMessageContaining("dynamodb-credentials");
+    }
+
+    @Test
+    void rejectsAnIssuerThatWouldReceiveAPrivateFile() {
+        String file =
+                """
+                {"users": {}, "issuers": {"i": {"url": "https://id.example", "tokenFile": "%s/token"}}}
+                """;
+        assertThatThrownBy(() -> check(file.formatted("data"), "owner"))
+                .hasMessageContaining("private to the router");
+        check(file.formatted("elsewhere"), "owner");
     }
 
     @Test

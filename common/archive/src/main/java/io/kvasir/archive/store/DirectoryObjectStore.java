@@ -41,6 +41,10 @@ public final class DirectoryObjectStore implements ObjectStore {
         this.root = root.toAbsolutePath().normalize();
     }
 
+    public Path root() {
+        return root;
+    }
+
     /// Whether the directory is missing or empty, as the mount point of an absent volume is. A
     /// store that has been written to never is.
     public boolean isBare() throws IOException {

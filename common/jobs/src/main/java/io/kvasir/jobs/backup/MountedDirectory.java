@@ -12,6 +12,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /// An archive directory whose volume may hang or be absent. Calls fail after a timeout, so that a
 /// job gives up its lease. They also fail if the directory is empty although the cluster has
@@ -57,21 +59,29 @@ public final class MountedDirectory implements ObjectStore {
     }
 
     /// Replaces the stores of the archives that are directories.
-    public static Archives guard(Archives archives, Jobs jobs) {
+    ///
+    /// @param rootCheck runs before each call, and throws to reject it
+    public static Archives guard(Archives archives, Jobs jobs, Consumer<Path> rootCheck) {
         return new Archives(
                 archives.all().stream()
                         .map(archive ->
                                 archive.store() instanceof DirectoryObjectStore directory
                                         ? new Archive(
                                                 archive.name(),
-                                                new MountedDirectory(
-                                                        directory,
-                                                        directory::isBare,
-                                                        jobs,
-                                                        TIMEOUT),
+                                                of(directory, jobs, rootCheck),
                                                 archive.keyFile())
                                         : archive)
                         .toList());
+    }
+
+    private static MountedDirectory of(
+            DirectoryObjectStore directory, Jobs jobs, Consumer<Path> rootCheck) {
+        Callable<Boolean> isBare =
+                () -> {
+                    rootCheck.accept(directory.root());
+                    return directory.isBare();
+                };
+        return new MountedDirectory(directory, isBare, jobs, TIMEOUT);
     }
 
     /// Copies of the map do not count as use: a cluster without jobs has no table to record it in.

@@ -65,6 +65,7 @@ class MountedDirectoryTest {
     }
 
     private Archives open(Path directory) {
-        return MountedDirectory.guard(Archives.parse(List.of("main=file:" + directory)), jobs);
+        return MountedDirectory.guard(
+                Archives.parse(List.of("main=file:" + directory)), jobs, _ -> {});
     }
 }
