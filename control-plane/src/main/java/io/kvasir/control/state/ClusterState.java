@@ -362,7 +362,7 @@ public final class ClusterState {
             }
             case StateRecord.RecoveryFinished finished -> {
                 version = Math.max(version, finished.versionMin());
-                config = config.recoveredAt(version);
+                config = level().has(Level.CLUSTER_CONFIG) ? config.recoveredAt(version) : config;
                 recovering = false;
             }
             case StateRecord.PartitionRetired gone -> retired = retired.plus(gone.id());

@@ -115,4 +115,15 @@ class ConfigChangesTest {
         assertThat(put(0, false)).isEqualTo("PRECONDITION_FAILED");
         assertThat(put(0, true)).isEqualTo("done");
     }
+
+    @Test
+    void aRecoveryAtALowerLevelLeavesNoTrace() {
+        run(new Command.BeginRecovery());
+        form(Level.MAINTENANCE);
+        run(new Command.FinishRecovery(CLUSTER, 1000));
+        assertThat(state.config().recoveredVersion()).isZero();
+
+        run(new Command.RaiseLevel(Level.CLUSTER_CONFIG, CLUSTER));
+        assertThat(put(0, false)).isEqualTo("done");
+    }
 }
