@@ -451,4 +451,45 @@ class ClusterConfigIT {
         awaitWrite(bob, "done");
         assertThat(run("setting list")).contains("key-file");
     }
+
+    @Test
+    @Tag("soak")
+    void anEditAfterARecoveryRevivesNoRemovedKey() throws Exception {
+        run("table create Orders -p id");
+        AccessKey removed = key("user add ann --allow admin");
+        awaitWrite(removed, "done");
+        await().atMost(TIMEOUT).until(() -> holds(directory.resolve("a/map.config"), removed.id()));
+        stop("a");
+        try (KvasirClient client = client("b", removed)) {
+            var read = client.admin().users();
+            client.admin()
+                    .putUsers(
+                            PutUsersRequest.newBuilder()
+                                    .setVersion(read.getVersion())
+                                    .setDocument(
+                                            read.getDocument()
+                                                    .replace("\"ann\"", "\"bob\"")
+                                                    .replace(removed.id(), "bob-1")
+                                                    .replaceAll("unchanged[^\"]*", "b".repeat(40)))
+                                    .build());
+        }
+        awaitWrite(removed, "UNAUTHENTICATED");
+        // A node fetches the newest version when it starts.
+        stop("b", "node");
+        start("node");
+        lose("cp");
+        start("cp", "a");
+        run("cluster recover --apply --timeout 60");
+        awaitAudit("cp.audit", "RestoreConfig");
+
+        Files.writeString(directory.resolve("export.json"), run("user export"));
+        for (String edit : List.of("add cy", "import @/export.json --replace")) {
+            assertThat(run(1, "user " + edit)).contains("revive");
+        }
+        assertThat(run("cluster health")).contains("revive");
+        start("b");
+        await().atMost(TIMEOUT).until(() -> run("user list").contains("bob"));
+        run("user add cy");
+        assertThat(write(removed)).isEqualTo("UNAUTHENTICATED");
+    }
 }

@@ -88,6 +88,9 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
                     if (request.hasUsersVersion()) {
                         response.getConfigBuilder()
                                 .setUsers(since(now.config().users(), request.getUsersVersion()));
+                    } else {
+                        response.getConfigBuilder()
+                                .setUsersVersionSeen(now.config().users().getVersion());
                     }
                     return response.build();
                 });
@@ -123,6 +126,13 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
     private ConfigChange change(ChangeConfigRequest request) throws InterruptedException {
         HeldConfig before = state.get().config();
         requireRestored(before);
+        if (request.hasUsers() && !request.getDiscardCopies()) {
+            rollout()
+                    .lostUsers(before)
+                    .ifPresent(reason -> {
+                        throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, reason);
+                    });
+        }
         Map<String, String> values = request.getSettings().getValuesMap();
         holder.orElseThrow().checkSettings(values);
         HeldConfig written =

@@ -28,7 +28,8 @@ final class ConfigChanges {
         ChangeConfigRequest request = change.request();
         HeldConfig held = state.config();
         ConfigDocument next = request.hasUsers() ? request.getUsers() : request.getSettings();
-        long version = (request.hasUsers() ? held.users() : held.settings()).getVersion();
+        ConfigDocument present = request.hasUsers() ? held.users() : held.settings();
+        long version = present.getVersion();
         if (next.getVersion() != version) {
             return Evaluator.rejected(
                     ErrorCode.CONDITION_FAILED, "another change came first; repeat the command");
@@ -44,6 +45,10 @@ final class ConfigChanges {
         ConfigDocument written =
                 next.toBuilder()
                         .setVersion(Math.max(version, state.version()) + 1)
+                        .setRestoredVersion(
+                                version < held.recoveredVersion()
+                                        ? version
+                                        : present.getRestoredVersion())
                         .setChangedAtMs(change.now().toEpochMilli())
                         .build();
         return request.hasUsers() ? put(written, UNCHANGED) : put(UNCHANGED, written);

@@ -94,13 +94,24 @@ public record ConfigRollout(List<CheckedServer> servers) {
         return state.getVersion() < version ? BEHIND : state.getProblem();
     }
 
+    /// Explains that a node has seen newer users than any router has returned since a recovery.
+    public Optional<String> lostUsers(HeldConfig held) {
+        return servers.stream()
+                .map(each -> each.check().getConfig().getUsersVersionSeen())
+                .filter(seen -> held.misses(held.users(), seen))
+                .max(Comparator.naturalOrder())
+                .map(seen ->
+                        "the recovered control plane lacks version %d of the users, and an older one may revive removed keys; start a router that has it, or choose a copy with `kvasir cluster restore-config`"
+                                .formatted(seen));
+    }
+
     /// Leaves servers that are down to other checks.
     Optional<HealthProblem> problem(HeldConfig held) {
         List<CheckedServer> following =
                 servers.stream().filter(each -> each.check().hasConfig()).toList();
         long users = held.users().getVersion();
         long settings = held.settings().getVersion();
-        List<String> found =
+        Stream<String> pending =
                 Stream.of(
                                 users == 0
                                         ? new ConfigRollout(following).ofUsers(0)
@@ -111,9 +122,9 @@ public record ConfigRollout(List<CheckedServer> servers) {
                         .filter(each ->
                                 !each.getProblem().isEmpty()
                                         && !each.getProblem().equals(UNREACHED))
-                        .map(each -> each.getRole() + " " + each.getId() + ": " + each.getProblem())
-                        .distinct()
-                        .toList();
+                        .map(each ->
+                                each.getRole() + " " + each.getId() + ": " + each.getProblem());
+        List<String> found = Stream.concat(lostUsers(held).stream(), pending).distinct().toList();
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

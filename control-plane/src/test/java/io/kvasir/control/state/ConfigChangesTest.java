@@ -106,6 +106,8 @@ class ConfigChangesTest {
         assertThat(restore(CLUSTER, 1L << 62)).isEqualTo(30);
         assertThat(put(30, false)).isEqualTo("done");
         assertThat(restore(CLUSTER, 40)).isGreaterThan(1000);
+        assertThat(put(state.config().users().getVersion(), false)).isEqualTo("done");
+        assertThat(state.config().users().getRestoredVersion()).isEqualTo(30);
     }
 
     @Test

@@ -58,4 +58,22 @@ class ConfigRolloutTest {
                 .contains("slow", "older-build")
                 .doesNotContain("cut-off");
     }
+
+    @Test
+    void reportsUsersThatOnlyANodeRemembersAfterARecovery() {
+        SelfCheck.Builder node = at(0);
+        node.getConfigBuilder().setUsersVersionSeen(30);
+        ConfigRollout rollout = new ConfigRollout(List.of(server("node", "n", true, node)));
+
+        assertThat(rollout.problem(recovered(20)).orElseThrow().getReason()).contains("version 30");
+        assertThat(rollout.lostUsers(recovered(30))).isEmpty();
+        assertThat(rollout.lostUsers(recovered(1001))).isEmpty();
+    }
+
+    private static HeldConfig recovered(long users) {
+        return new HeldConfig(
+                ConfigDocument.newBuilder().setVersion(users).build(),
+                ConfigDocument.getDefaultInstance(),
+                1000);
+    }
 }

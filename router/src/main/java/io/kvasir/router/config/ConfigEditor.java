@@ -73,10 +73,13 @@ public record ConfigEditor(
         String text = before.restored(request.getDocument());
         check(before.redacted(), text);
         audit.accept(before.changesTo(text));
+        // With placeholders it is an edit of the stored version, which may be outdated.
+        boolean discards =
+                request.getDiscardCopies() && !UsersDocument.hasPlaceholders(request.getDocument());
         return change(
                 ChangeConfigRequest.newBuilder()
                         .setUsers(stored.toBuilder().setText(text))
-                        .setDiscardCopies(request.getDiscardCopies()),
+                        .setDiscardCopies(discards),
                 deadline);
     }
 

@@ -10,6 +10,7 @@ import io.kvasir.proto.internal.v1.DocumentState;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
 import io.kvasir.proto.internal.v1.FetchConfigResponse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,21 +33,22 @@ public final class ConfigFollower implements AutoCloseable {
     }
 
     private final ConfigFile file;
+
+    /// The location of users that a recovery has lost.
+    private final Path kept;
+
     private final boolean withUsers;
     private final Leader leader;
     private Optional<ClusterConfig> stored = Optional.empty();
     private volatile ClusterConfig current = ClusterConfig.getDefaultInstance();
     private volatile ConfigState state = ConfigState.getDefaultInstance();
     private boolean hasDiverged;
-
-    /// The leader's version of the users in its last response.
-    private long usersOfLeader;
-
     private boolean isFailing;
     private @Nullable Thread thread;
 
     private ConfigFollower(ConfigFile file, boolean withUsers, Leader leader) {
         this.file = file;
+        this.kept = Path.of(file.path() + ".before-recovery");
         this.withUsers = withUsers;
         this.leader = leader;
     }
@@ -126,16 +128,22 @@ public final class ConfigFollower implements AutoCloseable {
     private void accept(FetchConfigResponse response) {
         ClusterConfig theirs = response.getConfig();
         boolean isBlank =
-                current.getUsers().getVersion() == 0 && current.getSettings().getVersion() == 0;
+                current.getUsers().getVersion() == 0
+                        && current.getSettings().getVersion() == 0
+                        && current.getUsersVersionSeen() == 0;
         if (!isBlank && theirs.getCluster() != current.getCluster()) {
             hasDiverged = theirs.getCluster() != 0;
             return;
         }
-        keepIfLost(theirs.getUsers().getVersion(), response.getRecoveredVersion());
+        keepIfLost(theirs.getUsers(), response.getRecoveredVersion());
         current =
                 theirs.toBuilder()
                         .setUsers(newer(current.getUsers(), theirs.getUsers()))
                         .setSettings(newer(current.getSettings(), theirs.getSettings()))
+                        .setUsersVersionSeen(
+                                Math.max(
+                                        current.getUsersVersionSeen(),
+                                        theirs.getUsersVersionSeen()))
                         .build();
         long ahead =
                 Math.max(
@@ -147,14 +155,15 @@ public final class ConfigFollower implements AutoCloseable {
         }
     }
 
-    /// Keeps users that are about to be overwritten, if a recovered cluster may never have had
-    /// them.
-    private void keepIfLost(long next, long recovered) {
+    /// Keeps users that are about to be overwritten, if a recovered cluster never received them.
+    private void keepIfLost(ConfigDocument next, long recovered) {
         long own = current.getUsers().getVersion();
-        if (usersOfLeader < own && own < recovered && recovered < next) {
-            Path kept = Path.of(file.path() + ".before-recovery");
+        if (next.getRestoredVersion() < own
+                && own < recovered
+                && recovered < next.getVersion()
+                && !next.getText().equals(current.getUsers().getText())) {
             LOG.warn(
-                    "The users were changed after a recovery, possibly without version {} of this server; keeping that in {}",
+                    "The users were changed after a recovery, without version {} of this server; keeping that in {}",
                     own,
                     kept);
             try {
@@ -163,7 +172,6 @@ public final class ConfigFollower implements AutoCloseable {
                 LOG.warn("Cannot write {}: {}", kept, e.toString());
             }
         }
-        usersOfLeader = next;
     }
 
     private static ConfigDocument newer(ConfigDocument own, ConfigDocument theirs) {
@@ -177,7 +185,15 @@ public final class ConfigFollower implements AutoCloseable {
 
     /// Stores the copy last, so that a full disk does not keep a removed key valid.
     void apply(Function<ClusterConfig, ConfigState> server) {
-        ConfigState.Builder next = server.apply(current).toBuilder();
+        ConfigState.Builder next =
+                server.apply(current).toBuilder()
+                        .setUsersVersionSeen(current.getUsersVersionSeen());
+        if (next.getUsers().getProblem().isEmpty() && Files.exists(kept)) {
+            next.getUsersBuilder()
+                    .setProblem(
+                            "had newer users than the recovered control plane, so removed keys may be valid again; check the users, then delete "
+                                    + kept);
+        }
         String problem = store();
         if (hasDiverged) {
             problem =

@@ -32,7 +32,7 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
     private static ClusterConfig config(long cluster, long version) {
         return ClusterConfig.newBuilder()
                 .setCluster(cluster)
-                .setUsers(ConfigDocument.newBuilder().setVersion(version))
+                .setUsers(ConfigDocument.newBuilder().setVersion(version).setText("v" + version))
                 .setSettings(ConfigDocument.getDefaultInstance())
                 .build();
     }
@@ -126,6 +126,18 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
     }
 
     @Test
+    void warnsOfUsersThatItHasSetAsideUntilTheyAreDeleted() throws IOException {
+        restart();
+        held = config(1, 1001);
+        recoveredVersion = 1000;
+        restart();
+
+        assertThat(restart().state().getUsers().getProblem()).contains("copy.before-recovery");
+        Files.delete(directory.resolve("copy.before-recovery"));
+        assertThat(restart().state().getUsers().getProblem()).isEmpty();
+    }
+
+    @Test
     void appliesWhatItCannotStoreAndRetries() throws IOException {
         Path obstacle = Files.createDirectories(directory.resolve("copy.next/obstacle"));
         ConfigFollower follower = restart();
@@ -137,5 +149,27 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
 
         assertThat(follower.state().getUsers().getProblem()).isEmpty();
         assertThat(new ConfigFile(file()).read()).contains(held);
+    }
+
+    @Test
+    void setsNothingAsideIfTheRecoveredClusterHadItsVersion() {
+        restart();
+        ClusterConfig.Builder edited = config(1, 1001).toBuilder();
+        edited.getUsersBuilder().setRestoredVersion(10);
+        held = edited.build();
+        recoveredVersion = 1000;
+
+        assertThat(restart().state().getUsers().getProblem()).isEmpty();
+    }
+
+    @Test
+    void remembersTheVersionOfUsersThatItDoesNotHold() {
+        held = config(1, 0).toBuilder().setUsersVersionSeen(30).build();
+        restart();
+        held = config(1, 0).toBuilder().setUsersVersionSeen(20).build();
+        recoveredVersion = 1000;
+
+        assertThat(restart().state().getUsersVersionSeen()).isEqualTo(30);
+        assertThat(restored).isEmpty();
     }
 }
