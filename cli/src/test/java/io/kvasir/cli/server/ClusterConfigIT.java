@@ -21,6 +21,8 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.router.app.Router;
 import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -274,6 +276,26 @@ class ClusterConfigIT {
         }
         assertThat(Files.getPosixFilePermissions(directory.resolve("cp")))
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        try (KvasirClient client = client("a", OWNER)) {
+            assertThatThrownBy(() -> setArchive(client, "a"))
+                    .hasMessageContaining("private to the router");
+            // Only the other router knows that this directory is private.
+            setArchive(client, "b");
+        }
+        try (KvasirClient client = client("b", ann)) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> client.backups().list())
+                                    .hasMessageContaining("private to the router"));
+        }
+    }
+
+    private void setArchive(KvasirClient client, String name) {
+        client.admin()
+                .changeSettings(
+                        ChangeSettingsRequest.newBuilder()
+                                .putSet("archives", "b=file:" + directory.resolve(name))
+                                .build());
     }
 
     private boolean hasRecovery() {
@@ -428,5 +450,46 @@ class ClusterConfigIT {
         run("cluster restore-config --apply --archive " + archive);
         awaitWrite(bob, "done");
         assertThat(run("setting list")).contains("key-file");
+    }
+
+    @Test
+    @Tag("soak")
+    void anEditAfterARecoveryRevivesNoRemovedKey() throws Exception {
+        run("table create Orders -p id");
+        AccessKey removed = key("user add ann --allow admin");
+        awaitWrite(removed, "done");
+        await().atMost(TIMEOUT).until(() -> holds(directory.resolve("a/map.config"), removed.id()));
+        stop("a");
+        try (KvasirClient client = client("b", removed)) {
+            var read = client.admin().users();
+            client.admin()
+                    .putUsers(
+                            PutUsersRequest.newBuilder()
+                                    .setVersion(read.getVersion())
+                                    .setDocument(
+                                            read.getDocument()
+                                                    .replace("\"ann\"", "\"bob\"")
+                                                    .replace(removed.id(), "bob-1")
+                                                    .replaceAll("unchanged[^\"]*", "b".repeat(40)))
+                                    .build());
+        }
+        awaitWrite(removed, "UNAUTHENTICATED");
+        // A node fetches the newest version when it starts.
+        stop("b", "node");
+        start("node");
+        lose("cp");
+        start("cp", "a");
+        run("cluster recover --apply --timeout 60");
+        awaitAudit("cp.audit", "RestoreConfig");
+
+        Files.writeString(directory.resolve("export.json"), run("user export"));
+        for (String edit : List.of("add cy", "import @/export.json --replace")) {
+            assertThat(run(1, "user " + edit)).contains("revive");
+        }
+        assertThat(run("cluster health")).contains("revive");
+        start("b");
+        await().atMost(TIMEOUT).until(() -> run("user list").contains("bob"));
+        run("user add cy");
+        assertThat(write(removed)).isEqualTo("UNAUTHENTICATED");
     }
 }

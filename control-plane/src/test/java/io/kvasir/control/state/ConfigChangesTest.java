@@ -106,6 +106,8 @@ class ConfigChangesTest {
         assertThat(restore(CLUSTER, 1L << 62)).isEqualTo(30);
         assertThat(put(30, false)).isEqualTo("done");
         assertThat(restore(CLUSTER, 40)).isGreaterThan(1000);
+        assertThat(put(state.config().users().getVersion(), false)).isEqualTo("done");
+        assertThat(state.config().users().getRestoredVersion()).isEqualTo(30);
     }
 
     @Test
@@ -114,5 +116,16 @@ class ConfigChangesTest {
 
         assertThat(put(0, false)).isEqualTo("PRECONDITION_FAILED");
         assertThat(put(0, true)).isEqualTo("done");
+    }
+
+    @Test
+    void aRecoveryAtALowerLevelLeavesNoTrace() {
+        run(new Command.BeginRecovery());
+        form(Level.MAINTENANCE);
+        run(new Command.FinishRecovery(CLUSTER, 1000));
+        assertThat(state.config().recoveredVersion()).isZero();
+
+        run(new Command.RaiseLevel(Level.CLUSTER_CONFIG, CLUSTER));
+        assertThat(put(0, false)).isEqualTo("done");
     }
 }
