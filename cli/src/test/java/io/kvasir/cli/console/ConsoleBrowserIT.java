@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.kvasir.access.user.User;
 import io.kvasir.client.BulkDelete;
 import io.kvasir.client.GetItem;
@@ -19,17 +18,15 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
-
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// One session in a real browser, on a cluster with users. `-Dkvasir.console.screenshots=DIRECTORY`
 /// saves screenshots.

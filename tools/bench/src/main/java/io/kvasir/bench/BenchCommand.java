@@ -18,7 +18,6 @@ import io.kvasir.bench.compare.TablesBenchmark;
 import io.kvasir.bench.compare.TtlCommand;
 import io.kvasir.bench.compare.VectorBenchmark;
 import io.kvasir.bench.cost.CostCommand;
-
 import picocli.CommandLine.Command;
 
 /// The `kvasir bench` command, which groups the benchmark subcommands.

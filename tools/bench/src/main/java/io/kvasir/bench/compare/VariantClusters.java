@@ -4,16 +4,14 @@ import io.kvasir.bench.servers.KvasirServers;
 import io.kvasir.bench.servers.Variant;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.port.LoopbackPorts;
-
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// The options of a benchmark that measures the default cluster and its variants, one after the
 /// other and with production settings.

@@ -2,11 +2,10 @@ package io.kvasir.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
 
 class CrashBenchmarkIT {
     private final CommandRun command = new CommandRun();
