@@ -191,7 +191,7 @@ public final class ConfigFollower implements AutoCloseable {
         if (next.getUsers().getProblem().isEmpty() && Files.exists(kept)) {
             next.getUsersBuilder()
                     .setProblem(
-                            "had newer users than the recovered control plane, so removed keys may be valid again; check the users, then delete "
+                            "had users that the recovered control plane did not receive; if they were newer than the restored ones, removed keys may be valid again: check the users, then delete "
                                     + kept);
         }
         String problem = store();
