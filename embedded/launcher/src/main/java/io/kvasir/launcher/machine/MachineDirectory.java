@@ -261,9 +261,10 @@ public record MachineDirectory(Path path) {
         return Optional.of(ENDPOINT).filter(this::has).map(this::text);
     }
 
-    /// Whether a process uses the directory, but its router does not serve.
+    /// Whether a machine uses the directory, but its router does not serve. A separate node finds
+    /// its directory by the same variable, and has no flags.
     public boolean isStarting() {
-        return !has(ENDPOINT) && DirectoryLock.isTaken(path);
+        return has(FLAGS) && !has(ENDPOINT) && DirectoryLock.isTaken(path);
     }
 
     public Path ownerKeyFile() {

@@ -70,6 +70,8 @@ public final class RunningMachine implements AutoCloseable {
         Closing parts = new Closing();
         try {
             parts.add(directory.open());
+            // A crash leaves it behind.
+            directory.delete(MachineDirectory.ENDPOINT);
             MachineSettings settings = MachineSettings.resolve(directory, flags, token);
             new FirstStart(directory, settings, InstantSource.system()).run(token);
             RunningMachine machine = new RunningMachine(directory, settings, parts);
