@@ -60,7 +60,11 @@ class PortabilityTest {
                 .filteredOn(file -> kernelFile.matcher(Repository.text(file)).find())
                 .map(file -> file.getFileName().toString())
                 .as("readers of /proc or /sys, each of which needs a fallback")
-                .containsExactlyInAnyOrder("ProcessIdentity.java", "Screen.java", "TrialJvm.java");
+                .containsExactlyInAnyOrder(
+                        "HeldByCluster.java",
+                        "ProcessIdentity.java",
+                        "Screen.java",
+                        "TrialJvm.java");
     }
 
     /// macOS has bash 3.2.
