@@ -18,7 +18,9 @@ export function tablePage(page, name) {
   let latest;
   // A button outlives the refreshes that leave it unchanged, so it must not capture the table.
   const action = (text, label, open, style = 'link') => !denial
-    && button(text, async () => latest && await open(latest) && reload(), { class: style, 'aria-label': label, 'data-key': label, 'aria-haspopup': 'dialog' });
+    && button(text, async () => await open(latest) && reload(), { class: style, disabled: !latest, 'aria-label': label, 'data-key': label, 'aria-haspopup': 'dialog' });
+  const deletion = action('Delete table', 'Delete table', deleteTable, 'danger');
+  const creation = action('Create index', 'Create index', createIndex, '');
   const notice = h('p', { id: 'notice', class: 'notice warn' });
   const totals = h('dl', { id: 'totals', class: 'tiles' });
   const settings = h('div', { id: 'settings' });
@@ -26,6 +28,7 @@ export function tablePage(page, name) {
   let hitRate = NaN;
   const reload = page.poll(2000, () => load(name), ({ table, figures, restore }) => {
     latest = table;
+    if (!denial) [deletion, creation].forEach((each) => each.removeAttribute('disabled'));
     fill(notice, restore && ['Restoring ', restore.progress && progress(restore.progress), ` ${restore.error}`]);
     fill(totals, tiles(figures[0]));
     fill(settings, settingsOf(table, hitRate, action));
@@ -36,8 +39,8 @@ export function tablePage(page, name) {
     hitRate = Math.min(1, lastMinute(traffic.cached) / lastMinute(traffic.reads));
   });
   return [notice, totals, charts,
-    h('div', { class: 'pair' }, card('Settings', action('Delete table', 'Delete table', deleteTable, 'danger'), settings, quiet(denial)), hotKeys(page, name)),
-    card('Indexes', action('Create index', 'Create index', createIndex, ''), indexes),
+    h('div', { class: 'pair' }, card('Settings', deletion, settings, quiet(denial)), hotKeys(page, name)),
+    card('Indexes', creation, indexes),
     h('div', { class: 'pair' }, groups(page, name), regions(page, name)), backupCards(page, name)];
 }
 
