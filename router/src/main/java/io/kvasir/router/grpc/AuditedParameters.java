@@ -10,10 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The conversion of a gRPC request for the audit log. It omits bytes and items, which hold keys
-/// and values, and the fields that are marked as secret.
+/// and values, and the fields that can hold secrets.
 final class AuditedParameters {
+    /// The public protocol cannot mark them with `debug_redact`, which needs protoc 22.
+    private static final Set<String> SECRET =
+            Set.of("kvasir.v1.PutUsersRequest.document", "kvasir.v1.ChangeSettingsRequest.set");
+
     private AuditedParameters() {}
 
     static Map<String, Object> of(Message request) {
@@ -23,7 +28,7 @@ final class AuditedParameters {
             // Such a flag is absent when it switches something off.
             boolean isFlag =
                     field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN && !field.hasPresence();
-            if ((isFlag || present.containsKey(field)) && !field.getOptions().getDebugRedact()) {
+            if ((isFlag || present.containsKey(field)) && !SECRET.contains(field.getFullName())) {
                 plain(request.getField(field))
                         .ifPresent(value -> fields.put(field.getName(), value));
             }
