@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
 /// A parser of the snapshot pulls and leadership transfers in one node's log. Unlike metrics, the
 /// log names the partition and survives restarts.
 final class ReplicaEvents {
+    private static final long CONTROL_PLANE_GROUP = 0;
     private static final Pattern EVENT =
             Pattern.compile(
                     "\"(?:g|partition p)(\\d+): (pulling a snapshot|installed a snapshot"
                             + "|snapshot pull failed|replica removed|leadership transfer done)"
-                            + "(?:.*?(node-\\d+))?");
+                            + "(?:.*?((?:node|machine)-\\d+))?");
 
     private final String node;
     private final List<SnapshotPull> pulls = new ArrayList<>();
@@ -33,8 +34,7 @@ final class ReplicaEvents {
         switch (event.group(2)) {
             case "pulling a snapshot" -> {
                 change(partition, pull -> pull.ended(State.FAILED, nowNanos));
-                // A control plane's snapshot comes from no node.
-                if (event.group(3) != null) {
+                if (partition != CONTROL_PLANE_GROUP && event.group(3) != null) {
                     pulls.add(
                             new SnapshotPull(
                                     node,

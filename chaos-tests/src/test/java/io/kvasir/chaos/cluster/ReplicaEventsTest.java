@@ -8,6 +8,17 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaEventsTest {
     @Test
+    void followsAMachinesPartitionsButNotItsControlPlane() {
+        ReplicaEvents events = new ReplicaEvents("machine-1");
+        events.take("msg=\"g0: pulling a snapshot from Member[replica=machine-2.ab]\"", 0);
+        events.take("msg=\"g7: pulling a snapshot from Member[replica=machine-2.cd]\"", 1);
+
+        assertThat(events.pulls())
+                .containsExactly(
+                        new SnapshotPull("machine-1", 7, "machine-2", 1, 1, State.RUNNING, false));
+    }
+
+    @Test
     void followsEachPullToItsEnd() {
         ReplicaEvents events = new ReplicaEvents("node-1");
         String pull = "g7: pulling a snapshot from Member[replica=node-2.ab, raftAddress=a:1]";
