@@ -71,15 +71,18 @@ class ConnectionTest {
     void waitsOnlyForAStartingMachineThatWouldBeItsDestination() throws IOException {
         Path machine = Files.createDirectory(directory.resolve("machine"));
         try (var _ = DirectoryLock.take(machine)) {
-            // A separate node locks the directory in KVASIR_DATA too.
-            assertThatNoException().isThrownBy(() -> awaitMachine(machine, "--timeout=1"));
-
-            Files.createFile(machine.resolve("flags"));
             assertThatThrownBy(() -> awaitMachine(machine, "--timeout=1"))
                     .isInstanceOf(NoClusterException.class)
                     .hasMessageContaining("still starting");
             assertThatNoException()
                     .isThrownBy(() -> awaitMachine(machine, "--endpoint=r2.example:7400"));
+
+            // A separate node locks the directory in KVASIR_DATA too.
+            Files.createDirectory(machine.resolve("store"));
+            assertThatNoException().isThrownBy(() -> awaitMachine(machine, "--timeout=1"));
+            Files.createFile(machine.resolve("members"));
+            assertThatThrownBy(() -> awaitMachine(machine, "--timeout=1"))
+                    .isInstanceOf(NoClusterException.class);
         }
         assertThatNoException().isThrownBy(() -> awaitMachine(machine, "--timeout=1"));
     }

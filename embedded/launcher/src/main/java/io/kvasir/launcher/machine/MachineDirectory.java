@@ -101,10 +101,7 @@ public record MachineDirectory(Path path) {
                             + "; mount its disk, or delete the link");
         }
         Files.createDirectories(path);
-        List<String> others =
-                names().stream()
-                        .filter(name -> !WITHOUT_DATA.contains(name.replaceFirst("^new-", "")))
-                        .toList();
+        List<String> others = namesWithData();
         if (!has(MEMBERS) && !others.isEmpty()) {
             throw new InvalidArgumentException(
                     path
@@ -157,6 +154,12 @@ public record MachineDirectory(Path path) {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    private List<String> namesWithData() throws IOException {
+        return names().stream()
+                .filter(name -> !WITHOUT_DATA.contains(name.replaceFirst("^new-", "")))
+                .toList();
     }
 
     List<String> names() throws IOException {
@@ -262,9 +265,15 @@ public record MachineDirectory(Path path) {
     }
 
     /// Whether a machine uses the directory, but its router does not serve. A separate node finds
-    /// its directory by the same variable, and has no flags.
+    /// its directory by the same variable, and has data without a member list.
     public boolean isStarting() {
-        return has(FLAGS) && !has(ENDPOINT) && DirectoryLock.isTaken(path);
+        try {
+            return !has(ENDPOINT)
+                    && DirectoryLock.isTaken(path)
+                    && (namesWithData().isEmpty() || has(MEMBERS));
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     public Path ownerKeyFile() {
