@@ -40,9 +40,6 @@ final class FlushSchedule {
     /// The golden ratio's fraction of 2³².
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
-    /// With this many entries to replay after a crash, a fifth of the flush interval applies.
-    private static final int BUSY_ENTRIES = 1_000;
-
     private final GroupId group;
     private final StateMachine state;
     private final RatisConfig.Flush limits;
@@ -132,11 +129,10 @@ final class FlushSchedule {
 
     /// Whether the flush interval has elapsed, or a flush would free log space that the disk needs.
     boolean isDue(long nowNanos) {
-        double part = entries >= share * BUSY_ENTRIES ? share / 5 : share;
         return entries > 0
                 && !running
                 && disk.mayFlush()
-                && (nowNanos - startedNanos >= part * limits.interval().toNanos()
+                && (nowNanos - startedNanos >= share * limits.interval().toNanos()
                         || (bytes >= RetainedEntries.PIECE_BYTES && isDiskTight()));
     }
 

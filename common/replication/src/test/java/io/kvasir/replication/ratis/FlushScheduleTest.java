@@ -56,21 +56,6 @@ class FlushScheduleTest {
     }
 
     @Test
-    void aThousandEntriesAreFlushedAfterAMinute() {
-        FlushSchedule schedule = schedule(RatisConfig.Flush.DEFAULT, 1);
-        long now = System.nanoTime();
-        for (long index = 1; index < 1_000; index++) {
-            apply(schedule, index, 10);
-        }
-        assertThat(schedule.isDue(now + Duration.ofSeconds(290).toNanos())).isFalse();
-
-        apply(schedule, 1_000, 10);
-
-        assertThat(schedule.isDue(now + Duration.ofSeconds(50).toNanos())).isFalse();
-        assertThat(schedule.isDue(now + Duration.ofSeconds(60).toNanos())).isTrue();
-    }
-
-    @Test
     void staggersFirstFlushAcrossReplicasAndPartitions() {
         assertApart(IntStream.range(1, 4).mapToDouble(node -> share(7, node)));
         assertApart(IntStream.range(1, 9).mapToDouble(group -> share(group, 1)));
@@ -90,14 +75,10 @@ class FlushScheduleTest {
     }
 
     private FlushSchedule schedule(double share) {
-        return schedule(EACH_HUNDRED, share);
-    }
-
-    private FlushSchedule schedule(RatisConfig.Flush limits, double share) {
         return new FlushSchedule(
                 new GroupId(1),
                 new FlushedAtOnce(),
-                limits,
+                EACH_HUNDRED,
                 share,
                 RatisConfig.Retention.DEFAULT,
                 LocalDisk.AMPLE,
