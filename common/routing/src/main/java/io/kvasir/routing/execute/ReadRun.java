@@ -71,12 +71,13 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
                         .setKeys(keys)
                         .setAdmission(first.admission())
                         .build();
-        var timeout = execution.timeouts().keys();
-        Deadline until =
-                request.getConsistency() == io.kvasir.proto.v1.Consistency.STRONG
-                        ? execution.calls().atLeader(partition, timeout, failures, deadline)
-                        : AttemptTimeouts.of(timeout, 0, failures, deadline);
-        return execution.calls().read(partition, request, until, failures);
+        return execution
+                .calls()
+                .read(
+                        partition,
+                        request,
+                        AttemptTimeouts.of(execution.timeouts().keys(), failures, deadline),
+                        failures);
     }
 
     @Override

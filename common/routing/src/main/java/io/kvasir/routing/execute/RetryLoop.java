@@ -121,7 +121,7 @@ public abstract class RetryLoop {
     ///
     /// @param waitMillis how long the node itself may wait
     protected final Deadline rangeDeadline(long waitMillis) {
-        return AttemptTimeouts.of(execution.timeouts().range(), 0, failures(), deadline)
+        return AttemptTimeouts.of(execution.timeouts().range(), failures(), deadline)
                 .offset(waitMillis, TimeUnit.MILLISECONDS)
                 .minimum(deadline);
     }

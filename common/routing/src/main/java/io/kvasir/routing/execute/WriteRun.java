@@ -10,6 +10,7 @@ import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.routing.execute.call.Attempt;
+import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.execute.call.RetrySchedule;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Idempotency;
@@ -83,9 +84,11 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
             request.addOperations(write.write.operation());
             safe &= write.repeat() == Idempotency.SAFE;
         }
-        var calls = execution.calls();
-        var until = calls.atLeader(partition, execution.timeouts().write(), failures, deadline);
-        return calls.write(partition, request.build(), safe ? until : deadline, failures);
+        Deadline until =
+                safe
+                        ? AttemptTimeouts.of(execution.timeouts().write(), failures, deadline)
+                        : deadline;
+        return execution.calls().write(partition, request.build(), until, failures);
     }
 
     @Override

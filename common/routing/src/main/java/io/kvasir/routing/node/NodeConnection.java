@@ -74,10 +74,6 @@ public final class NodeConnection {
         return inFlight.get();
     }
 
-    public long latencyNanos() {
-        return (long) latencyNanos;
-    }
-
     /// Starts to connect, if no request has done so yet.
     ///
     /// @return whether the attempt has ended, with either result

@@ -53,7 +53,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,8 +83,7 @@ class RetryLoopTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final MapCache cache = new MapCache(RoutingEvents.NONE);
     private final List<ErrorCode> retries = new CopyOnWriteArrayList<>();
-    private final Deadline deadline = Deadline.after(5, TimeUnit.MINUTES);
-    private final AtomicLong skippedNanos = new AtomicLong();
+    private final Deadline deadline = Deadline.after(1, TimeUnit.MINUTES);
     private Runnable onRetry = () -> {};
     private FakeCluster cluster;
     private ScriptedNode node;
@@ -96,7 +94,7 @@ class RetryLoopTest {
     void start() throws IOException {
         cluster = new FakeCluster(1);
         node = new ScriptedNode(timer);
-        nodes = new StorageNodes(node, () -> System.nanoTime() + skippedNanos.get());
+        nodes = new StorageNodes(node, System::nanoTime);
         execution =
                 new Execution(
                         cache,
@@ -179,37 +177,6 @@ class RetryLoopTest {
         assertThat(node.calls()).isOne();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"KEY_READ", "WRITE_WITH_TOKEN", "TRANSACTION_STEP"})
-    void attemptTimeoutFollowsTheLeadersLatency(Request request) {
-        Runnable send = () -> failureOf(request);
-
-        assertThat(timeoutMinutesAfter(Duration.ofSeconds(5), send)).isEqualTo(1);
-        assertThat(timeoutMinutesAfter(Duration.ofSeconds(45), send)).isEqualTo(3);
-        assertThat(timeoutMinutesAfter(Duration.ofMinutes(2), send)).isEqualTo(4);
-        assertThat(timeoutMinutesAfter(Duration.ZERO, send)).isEqualTo(1);
-    }
-
-    @Test
-    void eventualReadDoesNotWaitLongerForASlowLeader() {
-        assertThat(timeoutMinutesAfter(Duration.ofMinutes(2), () -> read(ReadOptions.EVENTUAL)))
-                .isEqualTo(1);
-    }
-
-    /// The timeout of a first attempt, once many responses have taken that long.
-    private long timeoutMinutesAfter(Duration latency, Runnable send) {
-        failWith(PERMISSION_DENIED);
-        var seconds = new AtomicLong();
-        node.onCall(until -> {
-            seconds.set(until.timeRemaining(TimeUnit.SECONDS));
-            skippedNanos.addAndGet(latency.toNanos());
-        });
-        for (int i = 0; i < 40; i++) {
-            send.run();
-        }
-        return Math.round(seconds.get() / 60.0);
-    }
-
     @Test
     void writeWithoutATokenIsNotResentAfterAnInternalError() {
         failWith(INTERNAL);
@@ -259,7 +226,7 @@ class RetryLoopTest {
     private ErrorCode failureOf(Request request) {
         StreamCalls streams = new StreamCalls(execution);
         return switch (request) {
-            case KEY_READ -> read(ReadOptions.STRONG);
+            case KEY_READ -> read();
             case WRITE_WITH_TOKEN -> write("token");
             case TRANSACTION_STEP -> step().failure().code();
             case PAGE -> code(page());
@@ -281,8 +248,8 @@ class RetryLoopTest {
         return failing.handle((_, thrown) -> Errors.of(Errors.cause(thrown)).code()).join();
     }
 
-    private ErrorCode read(ReadOptions options) {
-        KeyRead read = new KeyRead(KEY, options, Optional.empty());
+    private ErrorCode read() {
+        KeyRead read = new KeyRead(KEY, ReadOptions.STRONG, Optional.empty());
         ReadOutcome outcome = execution.read(List.of(read), deadline).join().getFirst();
         return ((ReadOutcome.Failed) outcome).failure().code();
     }

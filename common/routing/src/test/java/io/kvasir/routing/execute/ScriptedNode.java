@@ -1,8 +1,6 @@
 package io.kvasir.routing.execute;
 
 import com.google.protobuf.Message;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -22,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /// A network whose only node fails every unary storage call with the next code of a script. The
 /// last code repeats.
@@ -31,7 +28,6 @@ final class ScriptedNode implements Network, AutoCloseable {
     private final Server server;
     private final AtomicInteger calls = new AtomicInteger();
     private volatile ErrorCode[] script = {};
-    private volatile Consumer<Deadline> onCall = _ -> {};
 
     ScriptedNode(ScheduledExecutorService timer) throws IOException {
         this.timer = timer;
@@ -45,11 +41,6 @@ final class ScriptedNode implements Network, AutoCloseable {
 
     void failWith(ErrorCode... codes) {
         script = codes;
-    }
-
-    /// @param listener receives each call's deadline before the response is sent
-    void onCall(Consumer<Deadline> listener) {
-        onCall = listener;
     }
 
     int calls() {
@@ -89,7 +80,6 @@ final class ScriptedNode implements Network, AutoCloseable {
         return ServerMethodDefinition.create(
                 method,
                 ServerCalls.asyncUnaryCall((_, observer) -> {
-                    onCall.accept(Context.current().getDeadline());
                     ErrorCode code = script[Math.min(calls.getAndIncrement(), script.length - 1)];
                     Message response =
                             empty.toBuilder()

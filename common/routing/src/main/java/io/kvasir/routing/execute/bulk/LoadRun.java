@@ -100,7 +100,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
                                 reply.getOutcomesCount() == 0
                                         ? reply.getError()
                                         : StorageError.getDefaultInstance(),
-                        AttemptTimeouts.of(execution.timeouts().range(), 0, failures, deadline),
+                        AttemptTimeouts.of(execution.timeouts().range(), failures, deadline),
                         failures);
     }
 

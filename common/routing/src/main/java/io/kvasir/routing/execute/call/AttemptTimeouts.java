@@ -18,15 +18,9 @@ public record AttemptTimeouts(Duration keys, Duration range, Duration write) {
                     Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ofMillis(1_500));
 
     private static final int DOUBLINGS_MAX = 2;
-    private static final int LATENCY_FACTOR = 4;
 
-    /// @param latencyNanos the recent latency of the only node that can serve the request, or 0. It
-    ///   extends the timeout, because resending to a slow node only adds to its load.
-    public static Deadline of(
-            Duration timeout, long latencyNanos, int failures, Deadline deadline) {
-        long min = timeout.toNanos() << Math.min(failures, DOUBLINGS_MAX);
-        long max = timeout.toNanos() << DOUBLINGS_MAX;
-        long nanos = Math.clamp(LATENCY_FACTOR * latencyNanos, min, max);
+    public static Deadline of(Duration timeout, int failures, Deadline deadline) {
+        long nanos = timeout.toNanos() << Math.min(failures, DOUBLINGS_MAX);
         return Deadlines.within(nanos, TimeUnit.NANOSECONDS, deadline);
     }
 }

@@ -118,12 +118,6 @@ public final class PartitionCalls {
                 .build();
     }
 
-    /// The deadline of an attempt that only the partition's leader can serve.
-    public Deadline atLeader(Partition partition, Duration timeout, int failures, Deadline end) {
-        var latency = replicas.leader(partition, failures).map(NodeConnection::latencyNanos);
-        return AttemptTimeouts.of(timeout, latency.orElse(0L), failures, end);
-    }
-
     /// @param failures the request's failures so far, which rotate attempts through the replicas
     public CompletableFuture<Attempt<WriteResponse>> write(
             Partition partition, WriteRequest request, Deadline deadline, int failures) {
