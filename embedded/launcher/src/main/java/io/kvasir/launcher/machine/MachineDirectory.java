@@ -53,6 +53,8 @@ public record MachineDirectory(Path path) {
     /// The router's local gRPC address, while the machine runs.
     static final String ENDPOINT = "endpoint";
 
+    private static final String LAST_ENDPOINT = "last-endpoint";
+
     static final String NODE = "node";
     static final String MAP = "map";
 
@@ -207,6 +209,12 @@ public record MachineDirectory(Path path) {
         if (Files.deleteIfExists(file(name))) {
             DurableFiles.syncDirectory(path);
         }
+    }
+
+    /// Links to a file that outlives the machine, because a link needs no free space.
+    void publishEndpoint(String address) throws IOException {
+        write(LAST_ENDPOINT, address);
+        Files.createLink(file(ENDPOINT), file(LAST_ENDPOINT));
     }
 
     void store(MemberList members) throws IOException {

@@ -212,7 +212,7 @@ public final class RunningMachine implements AutoCloseable {
         directory.delete(MachineDirectory.SEED);
         parts.add(() -> directory.delete(MachineDirectory.ENDPOINT));
         try {
-            directory.write(MachineDirectory.ENDPOINT, settings.local(Port.GRPC));
+            directory.publishEndpoint(settings.local(Port.GRPC));
         } catch (IOException e) {
             LOG.warn("The kvasir command will not find this machine: {}", e.toString());
         }

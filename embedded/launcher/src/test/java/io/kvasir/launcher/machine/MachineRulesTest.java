@@ -82,6 +82,22 @@ class MachineRulesTest {
         TlsMaterial.load(directory.tls(), Role.MEMBER).close();
     }
 
+    /// Directories in place of the temporary files fail every write, as a full disk does.
+    @Test
+    void publishesItsEndpointAgainWithoutWriting() throws IOException {
+        MachineDirectory directory = new MachineDirectory(path);
+        directory.publishEndpoint("127.0.0.1:7000");
+        for (String name : directory.names()) {
+            Files.createDirectory(directory.file("new-" + name));
+        }
+        directory.delete(MachineDirectory.ENDPOINT);
+        assertThat(directory.endpoint()).isEmpty();
+
+        directory.publishEndpoint("127.0.0.1:7000");
+
+        assertThat(directory.endpoint()).contains("127.0.0.1:7000");
+    }
+
     @Test
     void asksForTheHostIfItIsAmbiguous() {
         assertThatThrownBy(() -> HostAddress.only(List.of("10.0.0.1", "10.1.0.1")))
