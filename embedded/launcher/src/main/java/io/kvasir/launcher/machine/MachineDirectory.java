@@ -214,7 +214,11 @@ public record MachineDirectory(Path path) {
     /// Links to a file that outlives the machine, because a link needs no free space.
     void publishEndpoint(String address) throws IOException {
         write(LAST_ENDPOINT, address);
-        Files.createLink(file(ENDPOINT), file(LAST_ENDPOINT));
+        try {
+            Files.createLink(file(ENDPOINT), file(LAST_ENDPOINT));
+        } catch (IOException noHardLinks) {
+            write(ENDPOINT, address);
+        }
     }
 
     void store(MemberList members) throws IOException {
