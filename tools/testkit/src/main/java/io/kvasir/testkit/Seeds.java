@@ -1,5 +1,6 @@
 package io.kvasir.testkit;
 
+import java.lang.StackWalker.StackFrame;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class Seeds {
 
     private static List<Seed> fixed(Site site, int count) {
         // A test keeps its seeds when it moves to another tier.
-        Seed first = new Seed(0).fork(site.test().replace("IT#", "Test#"));
+        Seed first = new Seed(0).fork(site.name().replace("IT#", "Test#"));
         return IntStream.range(0, count).mapToObj(first::fork).toList();
     }
 
@@ -73,17 +74,21 @@ public final class Seeds {
     }
 
     /// The call site of a randomized test.
-    private record Site(String module, String testClass, String method) {
-        String test() {
-            return testClass + "#" + method;
+    ///
+    /// @param caller the method that asked for the seeds, which may be a helper of `testMethod`
+    private record Site(String module, String testClass, String caller, String testMethod) {
+        String name() {
+            return testClass + "#" + caller;
         }
 
         String replay(Seed seed) {
             return "./mvnw test -pl "
                     + module
                     + " -am -Dtest='"
-                    + test()
-                    + "' -Dsurefire.failIfNoSpecifiedTests=false -D"
+                    + testClass
+                    + "#"
+                    + testMethod
+                    + "' -Dsurefire.failIfNoSpecifiedTests=false -Dkvasir.excludedTags=none -D"
                     + SEED_PROPERTY
                     + "="
                     + seed;
@@ -91,16 +96,19 @@ public final class Seeds {
     }
 
     private static Site callSite() {
-        StackWalker walker = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-        return walker.walk(frames ->
-                frames.filter(frame -> frame.getDeclaringClass() != Seeds.class)
-                        .findFirst()
-                        .map(frame ->
-                                new Site(
-                                        moduleOf(frame.getDeclaringClass()),
-                                        outermost(frame.getDeclaringClass()).getSimpleName(),
-                                        frame.getMethodName()))
-                        .orElseThrow());
+        List<StackFrame> frames =
+                StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                        .walk(all ->
+                                all.dropWhile(frame -> frame.getDeclaringClass() == Seeds.class)
+                                        .toList());
+        Class<?> type = outermost(frames.getFirst().getDeclaringClass());
+        List<String> methods =
+                frames.stream()
+                        .filter(frame -> outermost(frame.getDeclaringClass()) == type)
+                        .map(StackFrame::getMethodName)
+                        .toList();
+        return new Site(
+                moduleOf(type), type.getSimpleName(), methods.getFirst(), methods.getLast());
     }
 
     private static Class<?> outermost(Class<?> type) {

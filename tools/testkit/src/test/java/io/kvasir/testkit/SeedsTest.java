@@ -19,7 +19,8 @@ class SeedsTest {
                 .isInstanceOf(AssertionError.class)
                 .hasRootCauseMessage("broken")
                 .hasMessageContaining("./mvnw test -pl :kvasir-testkit -am")
-                .hasMessageContaining("-Dtest='SeedsTest#")
+                .hasMessageContaining("-Dtest='SeedsTest#failureReportsReplayCommand'")
+                .hasMessageContaining("-Dkvasir.excludedTags=none")
                 .hasMessageContaining("-Dkvasir.seed=0x");
     }
 
