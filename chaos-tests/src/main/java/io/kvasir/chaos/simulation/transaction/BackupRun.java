@@ -87,6 +87,7 @@ public final class BackupRun extends TransactionScenario {
     private static final String RESTORE = "restore";
     private static final int WORK_PAUSE_MS_MAX = 2_000;
     private static final int DELAY_MS_MAX = 4;
+    private static final int CLOCK_ERROR_MS = 2_000;
     private static final Duration RULES_PAUSE_MAX = Duration.ofMillis(300);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(13);
     private static final RouterFaults ROUTER_FAULTS =
@@ -274,11 +275,13 @@ public final class BackupRun extends TransactionScenario {
         workUntil(
                 "archiving catches up",
                 () ->
-                        context.jobs().list(BackupJob.KIND, "").isEmpty()
+                        context.jobs().list(BackupJob.KIND, "").stream()
+                                        .allMatch(job -> job.status() == Job.Status.FAILED)
                                 && new TableArchive(store, RECOVERED.getId())
                                                 .timeline()
                                                 .restorableEnd()
                                         >= written);
+        context.jobs().list(BackupJob.KIND, "").forEach(this::judgeFailedBackup);
         workUntil("an idle span extends the archive", this::isIdle);
         attempt(() ->
                 restore(
@@ -291,6 +294,17 @@ public final class BackupRun extends TransactionScenario {
             simulation.runFor(TIMEOUT);
         }
         clocks.skip(Duration.ofHours(random.nextInt(2, 21)));
+    }
+
+    /// A backup may fail only if an outage outlasted the changes that it needs.
+    private void judgeFailedBackup(Job job) {
+        Backup backup = new OnDemandBackups(context).describe(job.id());
+        long ageMs = job.stored().getUpdatedMillis() - backup.getTimeMs();
+        if (!backup.getError().startsWith(ErrorCode.TRIMMED.name())
+                || ageMs < SimulatedTables.RETENTION.toMillis() - CLOCK_ERROR_MS) {
+            violations.add(job + " failed after " + ageMs + " ms: " + backup.getError());
+        }
+        backups.removeIf(each -> each.getId().equals(job.id()));
     }
 
     private long idleEnd() {

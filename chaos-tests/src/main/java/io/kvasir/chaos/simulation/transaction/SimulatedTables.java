@@ -12,6 +12,7 @@ import io.kvasir.proto.internal.v1.WriteMode;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableState;
 import io.kvasir.routing.Caller;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 
 /// The control plane's tables, as backups see them.
 final class SimulatedTables implements SourceTables {
-    private static final int RETENTION_SECONDS = 600;
+    static final Duration RETENTION = Duration.ofMinutes(10);
 
     private final Runnable delay;
     private final TreeMap<String, LiveTable> tables = new TreeMap<>();
@@ -56,7 +57,7 @@ final class SimulatedTables implements SourceTables {
     private static TableRules rules(LiveTable table) {
         LogRule log =
                 LogRule.newBuilder()
-                        .setRetentionSeconds(RETENTION_SECONDS)
+                        .setRetentionSeconds((int) RETENTION.toSeconds())
                         .setOldImages(!table.holds().isEmpty())
                         .build();
         return new TableRules(table.rulesVersion(), Optional.empty())
