@@ -51,7 +51,9 @@ class PeerTlsIT {
                 _ -> {},
                 (_, _) -> {},
                 (session, close) -> {
-                    Set<Runnable> open = session.getPeerHost() == null ? incoming : outgoing;
+                    // At the accepting end, the host is null, or empty if the session is resumed.
+                    boolean isOutgoing = "127.0.0.1".equals(session.getPeerHost());
+                    Set<Runnable> open = isOutgoing ? outgoing : incoming;
                     open.add(close);
                     return () -> open.remove(close);
                 });
