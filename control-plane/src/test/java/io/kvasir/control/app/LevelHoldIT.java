@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.BindableService;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -42,8 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster at the previous level. Its third control plane is a fake that only reports its build
-/// and its hold, so the leader never has the setting itself.
+/// A cluster at the previous level. Its third control plane never leads, and is behind a proxy that
+/// reports another build and a hold, so the leader never has the setting itself.
 @Timeout(180)
 class LevelHoldIT {
     private static final Duration WAIT = Duration.ofSeconds(60);
@@ -59,8 +62,9 @@ class LevelHoldIT {
             open.add(
                     new ControlPlaneCalls(
                             List.of(peers.get(0).grpcAddress(), peers.get(1).grpcAddress())));
-    private volatile IdentifyResponse third =
-            IdentifyResponse.newBuilder().setId("cp3").setStorageId("s3").setLevel(OLD).build();
+    private volatile Reported third = new Reported(OLD, false);
+
+    private record Reported(int level, boolean holds) {}
 
     @AfterEach
     void close() {
@@ -97,7 +101,7 @@ class LevelHoldIT {
         start(peers.get(leader));
         awaitHeld();
 
-        third = third.toBuilder().setLevel(OLD).clearHoldsLevel().build();
+        third = new Reported(OLD, false);
 
         assertThatThrownBy(this::finalizeUpgrade).hasMessageContaining("cp3 runs a build of level");
         assertThat(describe().getLevel()).isEqualTo(OLD);
@@ -105,12 +109,25 @@ class LevelHoldIT {
 
     private void startAndHold() throws Exception {
         int port = ControlPlaneConfigs.of(directory, peers.get(2), peers, Map.of()).grpcPort();
+        Map<String, String> hidden =
+                Map.of(
+                        "grpc-port", "0",
+                        "election-timeout-min", "10m",
+                        "election-timeout-max", "20m");
+        ControlPlane real =
+                open.add(
+                        ControlPlane.start(
+                                ControlPlaneConfigs.of(directory, peers.get(2), peers, hidden)));
+        ManagedChannel channel =
+                Grpc.newChannelBuilder(real.grpcAddress(), InsecureChannelCredentials.create())
+                        .build();
+        open.add(channel::shutdownNow);
         open.add(
                 RpcServer.start(
                         "127.0.0.1",
                         port,
                         List.of(
-                                new Third(),
+                                new Third(channel),
                                 follower(
                                         ClusterGrpc.bindService(new ClusterGrpc.AsyncService() {})),
                                 follower(
@@ -121,11 +138,11 @@ class LevelHoldIT {
         start(peers.get(1));
         await().atMost(WAIT).until(() -> describe().getLevel() == OLD);
         assertThatThrownBy(this::finalizeUpgrade).hasMessageContaining("cp3 runs a build of level");
-        third = third.toBuilder().setLevel(NEW).setHoldsLevel(true).build();
+        third = new Reported(NEW, true);
         awaitHeld();
     }
 
-    /// Callers learn the fake's address with the voters, so it must send them on.
+    /// Callers learn the proxy's address with the voters, so it must send them on.
     private static BindableService follower(ServerServiceDefinition service) {
         ServerInterceptor redirect =
                 new ServerInterceptor() {
@@ -176,9 +193,20 @@ class LevelHoldIT {
     }
 
     private final class Third extends ControlPeersGrpc.ControlPeersImplBase {
+        private final ManagedChannel real;
+
+        Third(ManagedChannel real) {
+            this.real = real;
+        }
+
         @Override
         public void identify(IdentifyRequest request, StreamObserver<IdentifyResponse> reply) {
-            reply.onNext(third);
+            Reported reported = third;
+            reply.onNext(
+                    ControlPeersGrpc.newBlockingStub(real).identify(request).toBuilder()
+                            .setLevel(reported.level())
+                            .setHoldsLevel(reported.holds())
+                            .build());
             reply.onCompleted();
         }
     }
