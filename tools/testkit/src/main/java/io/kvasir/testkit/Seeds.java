@@ -88,7 +88,7 @@ public final class Seeds {
                     + testClass
                     + "#"
                     + testMethod
-                    + "' -Dsurefire.failIfNoSpecifiedTests=false -Dkvasir.excludedTags=none -D"
+                    + "' -Dsurefire.failIfNoSpecifiedTests=false -D"
                     + SEED_PROPERTY
                     + "="
                     + seed;

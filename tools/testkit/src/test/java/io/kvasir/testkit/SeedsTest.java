@@ -20,7 +20,6 @@ class SeedsTest {
                 .hasRootCauseMessage("broken")
                 .hasMessageContaining("./mvnw test -pl :kvasir-testkit -am")
                 .hasMessageContaining("-Dtest='SeedsTest#failureReportsReplayCommand'")
-                .hasMessageContaining("-Dkvasir.excludedTags=none")
                 .hasMessageContaining("-Dkvasir.seed=0x");
     }
 
