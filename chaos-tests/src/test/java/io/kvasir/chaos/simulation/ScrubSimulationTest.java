@@ -24,10 +24,12 @@ import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ScrubSimulationTest {
     /// Enough for several slices.
@@ -43,6 +45,7 @@ class ScrubSimulationTest {
 
     @Test
     @Tag("soak")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void raisesNoAlarmInAnyWorld() {
         requireNoAlarm(
                 20,
