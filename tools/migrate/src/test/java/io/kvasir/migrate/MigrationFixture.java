@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -327,14 +328,20 @@ final class MigrationFixture implements AutoCloseable {
     }
 
     void killAt(String operation, int passing, Running command) {
+        kill(command, action -> proxy.beforeLater(operation, passing, action));
+    }
+
+    /// Ignores the operation until a request of an earlier one has arrived.
+    void killAfter(String earlier, String operation, Running command) {
+        kill(command, kill -> proxy.beforeNext(earlier, () -> proxy.beforeNext(operation, kill)));
+    }
+
+    private static void kill(Running command, Consumer<Runnable> trigger) {
         AtomicBoolean killed = new AtomicBoolean();
-        proxy.beforeLater(
-                operation,
-                passing,
-                () -> {
-                    killed.set(true);
-                    command.kill();
-                });
+        trigger.accept(() -> {
+            killed.set(true);
+            command.kill();
+        });
         command.awaitWhileAlive(killed::get);
         command.awaitExit(128 + 9);
     }

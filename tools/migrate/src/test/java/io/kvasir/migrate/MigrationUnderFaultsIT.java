@@ -137,8 +137,12 @@ class MigrationUnderFaultsIT {
         rejectsFinishUnderWrites(fixture, finish);
         if (canClose) {
             fixture.killAt("UpdateTable", fixture.start(finish));
+            // The stream is closed, so the command first compares all items, and reads TTL for
+            // that.
+            fixture.killAfter("Scan", "DescribeTimeToLive", fixture.start(finish));
+        } else {
+            fixture.killAt("DescribeTimeToLive", fixture.start(finish));
         }
-        fixture.killAt("DescribeTimeToLive", fixture.start(finish));
         assertThat(fixture.migrate(1, "back")).contains("interrupted in `migrate finish`");
         fixture.migrate(0, finish);
     }
