@@ -2,6 +2,9 @@ package io.kvasir.runtime.lifecycle;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -48,6 +51,21 @@ public final class ProcessEnd {
                 System.err.println(why);
             }
         } finally {
+            halt();
+        }
+    }
+
+    /// Calls `_exit`, because [Runtime#halt] runs the destructors of native libraries. RocksDB's
+    /// waits for its threads: until a compaction ends, or forever if one logs to the stopped JVM.
+    @SuppressWarnings("restricted") // Java has no other way to exit without them.
+    private static void halt() {
+        try {
+            Linker linker = Linker.nativeLinker();
+            linker.downcallHandle(
+                            linker.defaultLookup().findOrThrow("_exit"),
+                            FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT))
+                    .invokeExact(IN_DOUBT);
+        } catch (Throwable notLinked) {
             Runtime.getRuntime().halt(IN_DOUBT);
         }
     }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessEndIT {
     private static final String FULL = "No space left on device";
@@ -46,11 +46,12 @@ class ProcessEndIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "memory"})
-    void theLastLineSaysWhyTheProcessEnds(String cause) throws Exception {
+    @CsvSource({"storage, allow", "memory, allow", "storage, deny"})
+    void theLastLineSaysWhyTheProcessEnds(String cause, String nativeAccess) throws Exception {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "--illegal-native-access=" + nativeAccess,
                                 "-Dkvasir.log.appender=file",
                                 "-cp",
                                 System.getProperty("java.class.path"),
