@@ -321,6 +321,12 @@ public final class FaultDriver {
                 lacks = watch.awaitNoSlowNode(WHOLE_MILLIS_MAX);
             }
         }
+        if (lacks.isEmpty() && kind == FaultKind.COPY_SLOW) {
+            // A slow node would decline the leadership. The copy is worth testing even then.
+            try (var _ = new WaitNotice(log, "health to report no slow node")) {
+                watch.awaitNoSlowNode(WHOLE_MILLIS_MAX).ifPresent(log);
+            }
+        }
         lacks.ifPresent(what -> {
             log.accept(kind + " skipped: the cluster is not healthy: " + what);
             record(
