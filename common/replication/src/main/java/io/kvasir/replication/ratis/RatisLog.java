@@ -26,6 +26,8 @@ import io.kvasir.replication.ratis.read.ReadIndex;
 import io.kvasir.replication.ratis.read.ReadIndexQueries;
 import io.kvasir.replication.ratis.read.ReadLease;
 import io.kvasir.replication.ratis.storage.ApplyBacklog;
+import io.kvasir.replication.ratis.storage.ConfigurationFile;
+import io.kvasir.replication.ratis.storage.GroupFiles.Entry;
 import io.kvasir.replication.ratis.storage.GroupFiles.Phase;
 import io.kvasir.replication.ratis.storage.LogTail;
 import io.kvasir.replication.ratis.storage.RecentEntries;
@@ -138,6 +140,7 @@ final class RatisLog implements ReplicatedLog {
                         commitIndex,
                         flush,
                         context.installer(),
+                        new ConfigurationFile(context.files().log(group)),
                         new Events(),
                         context.fatal(),
                         context.metrics());
@@ -557,7 +560,8 @@ final class RatisLog implements ReplicatedLog {
             var _ =
                     context.files()
                             .updateIfPresent(
-                                    group, entry -> entry.with(position.index(), Phase.WHOLE));
+                                    group,
+                                    _ -> new Entry(List.of(), position.index(), Phase.WHOLE));
         }
 
         @Override

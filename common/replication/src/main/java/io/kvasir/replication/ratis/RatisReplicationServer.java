@@ -363,6 +363,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                             + ", but it once held committed entries up to "
                             + known);
         }
+        StoredMembers.restore(group, files.log(group), entry, scan, durable, last);
         scan.cutTornEnd();
         RatisLog log = add(group, entry.formedWith(), stateMachine, false);
         formed(group);

@@ -16,6 +16,7 @@ import io.kvasir.replication.ratis.leader.CommitIndex;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
 import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
+import io.kvasir.replication.ratis.storage.ConfigurationFile;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
@@ -89,6 +90,7 @@ final class StateMachineAdapter extends BaseStateMachine
     private final CommitIndex commitIndex;
     private final FlushSchedule flush;
     private final SnapshotInstaller installer;
+    private final ConfigurationFile members;
     private final Listener listener;
     private final FatalHandler fatal;
     private final ReplicationMetrics metrics;
@@ -110,6 +112,9 @@ final class StateMachineAdapter extends BaseStateMachine
 
     /// Its last progress, because the state machine reports none once the transfer has ended.
     private volatile SnapshotProgress copied = SnapshotProgress.WAITING;
+
+    /// The configuration of the last snapshot notification.
+    private volatile LogEntryProto notified = LogEntryProto.getDefaultInstance();
 
     private volatile boolean paused;
     private volatile boolean closing;
@@ -133,6 +138,7 @@ final class StateMachineAdapter extends BaseStateMachine
             CommitIndex commitIndex,
             FlushSchedule flush,
             SnapshotInstaller installer,
+            ConfigurationFile members,
             Listener listener,
             FatalHandler fatal,
             ReplicationMetrics metrics) {
@@ -145,6 +151,7 @@ final class StateMachineAdapter extends BaseStateMachine
         this.commitIndex = commitIndex;
         this.flush = flush;
         this.installer = installer;
+        this.members = members;
         this.listener = listener;
         this.fatal = fatal;
         this.metrics = metrics;
@@ -186,6 +193,10 @@ final class StateMachineAdapter extends BaseStateMachine
             throws IOException {
         super.initialize(server, id, storage);
         RaftServer.Division own = server.getDivision(id);
+        long loaded = own.getRaftConf().getLogEntryIndex();
+        if (members.read().filter(saved -> saved.getIndex() > loaded).isPresent()) {
+            throw new IOException(group + ": Ratis could not read the record of its members");
+        }
         division = own;
         listener.opened(own);
     }
@@ -455,10 +466,29 @@ final class StateMachineAdapter extends BaseStateMachine
 
     // --- events
 
+    /// Called after Ratis has tried to save the configuration, and before its entry counts as
+    /// applied.
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
         configurationTerm = term;
+        LogEntryProto entry =
+                LogEntryProto.newBuilder()
+                        .setTerm(term)
+                        .setIndex(index)
+                        .setConfigurationEntry(configuration)
+                        .build();
+        // The configuration of a snapshot notification has no term.
+        if (term == 0) {
+            notified = entry;
+        }
+        // Ratis still saves those of the log that the snapshot replaces.
+        boolean outdated = (installation != null || replaced) && index < notified.getIndex();
+        try {
+            members.save(outdated ? notified : entry);
+        } catch (RuntimeException e) {
+            fail("saving its members", e);
+        }
     }
 
     /// Forwarded only after the leader's first entry is skipped, when all earlier entries are

@@ -3,9 +3,11 @@ package io.kvasir.replication.ratis;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ratis.storage.ConfigurationFile;
 import io.kvasir.replication.ratis.storage.GroupFiles;
-import java.io.IOException;
+import io.kvasir.replication.ratis.storage.LogScan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +17,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A reader of the members that a group's files record, for checks before its log is opened.
+/// The members that a group's files record, for checks and repair before its log is opened.
 public final class StoredMembers {
     private static final Logger LOG = LoggerFactory.getLogger(StoredMembers.class);
 
@@ -40,24 +42,56 @@ public final class StoredMembers {
 
     /// The last committed configuration that Ratis saved; empty if there is no readable one.
     static List<Member> committed(GroupFiles files, GroupId group) {
-        Path file = files.log(group).resolve("current").resolve("raft-meta.conf");
         try {
-            return LogEntryProto.parseFrom(Files.readAllBytes(file))
-                    .getConfigurationEntry()
-                    .getPeersList()
-                    .stream()
-                    .map(peer ->
-                            new Member(
-                                    ReplicaId.parse(peer.getId().toStringUtf8()),
-                                    peer.getAddress()))
-                    .toList();
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
-            LOG.debug("{} cannot be read", file, e);
+            return new ConfigurationFile(files.log(group))
+                            .read()
+                            .orElse(LogEntryProto.getDefaultInstance())
+                            .getConfigurationEntry()
+                            .getPeersList()
+                            .stream()
+                            .map(peer ->
+                                    new Member(
+                                            ReplicaId.parse(peer.getId().toStringUtf8()),
+                                            peer.getAddress()))
+                            .toList();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            LOG.debug("{} has an invalid member", group, e);
             return List.of();
         }
     }
 
-    /// Empty for a replica that joined later.
+    /// Rewrites a lost [ConfigurationFile] from the log. Without it, Ratis would return to the
+    /// initial members, who could form a second quorum.
+    ///
+    /// @param durable the index of the state; later entries will be applied again
+    /// @param last the log's last index; -1 if it is empty
+    /// @throws LogCorruptedException if the log no longer has the configuration
+    static void restore(
+            GroupId group,
+            Path log,
+            GroupFiles.Entry entry,
+            LogScan scan,
+            long durable,
+            long last) {
+        ConfigurationFile file = new ConfigurationFile(log);
+        if (durable == 0 || file.read().isPresent()) {
+            return;
+        }
+        // A log that ends before the state is older than a snapshot.
+        List<LogEntryProto> logged = last < durable ? List.of() : scan.configurations(log);
+        List<LogEntryProto> applied =
+                logged.stream().filter(each -> each.getIndex() <= durable).toList();
+        // The first entry of a new group is a configuration. A fresh snapshot can look the same,
+        // but leaves no initial members.
+        boolean isNew = durable <= entry.base() && (last < 0 || !logged.isEmpty());
+        if (!applied.isEmpty()) {
+            file.save(applied.getLast());
+        } else if (!isNew) {
+            throw new LogCorruptedException(group, "the record of its members is damaged");
+        }
+    }
+
+    /// Empty for a replica that joined later, or has installed a snapshot.
     static List<Member> initial(GroupFiles files, GroupId group) {
         return files.read(group).map(GroupFiles.Entry::formedWith).orElse(List.of());
     }

@@ -53,7 +53,8 @@ public final class GroupFiles {
             Pattern.compile("term (\\d{1,18})\nlast-entry (\\d{1,18}) (-1|\\d{1,18})\n");
     private static final int MARK_BYTES = 16;
 
-    /// @param formedWith the initial members; empty for a replica that joined later
+    /// @param formedWith the initial members; empty for a replica that joined later, or has
+    ///   installed a snapshot
     /// @param base everything up to this index came from a snapshot or a seed
     public record Entry(List<Member> formedWith, long base, Phase phase) {
         public Entry with(long newBase, Phase newPhase) {

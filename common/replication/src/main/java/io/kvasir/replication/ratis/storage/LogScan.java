@@ -97,6 +97,21 @@ public final class LogScan {
         return last;
     }
 
+    /// The log's configuration entries, in order. Slow, because it decodes all entries.
+    public List<LogEntryProto> configurations(Path logDirectory) {
+        List<LogEntryProto> found = new ArrayList<>();
+        for (Segment segment : segments(logDirectory.resolve("current"))) {
+            try {
+                entries(Files.readAllBytes(segment.path())).stream()
+                        .filter(LogEntryProto::hasConfigurationEntry)
+                        .forEach(found::add);
+            } catch (IOException e) {
+                throw new LogCorruptedException(group, segment.path() + " cannot be read: " + e);
+            }
+        }
+        return found;
+    }
+
     /// Truncates everything after the last valid entry, because Ratis would not open the log. Call
     /// only once the log is known to be complete, so that a corrupt log stays untouched.
     public void cutTornEnd() {
