@@ -557,6 +557,7 @@ final class RatisLog implements ReplicatedLog {
 
         @Override
         public void replaced(LogPosition position) {
+            // Drops the initial members, because the snapshot may skip membership changes.
             var _ =
                     context.files()
                             .updateIfPresent(

@@ -482,7 +482,7 @@ final class StateMachineAdapter extends BaseStateMachine
         if (term == 0) {
             notified = entry;
         }
-        // Ratis still saves those of the log that the snapshot replaces.
+        // During an installation, Ratis may overwrite it with an older one from the log.
         boolean outdated = (installation != null || replaced) && index < notified.getIndex();
         try {
             members.save(outdated ? notified : entry);

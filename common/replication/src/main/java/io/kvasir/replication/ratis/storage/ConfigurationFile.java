@@ -24,7 +24,7 @@ public final class ConfigurationFile {
         path = logDirectory.resolve("current").resolve("raft-meta.conf");
     }
 
-    /// Empty if the file is missing or corrupt.
+    /// Empty if the file is missing or unparsable. It has no checksum.
     public Optional<LogEntryProto> read() {
         try {
             return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(path)))
