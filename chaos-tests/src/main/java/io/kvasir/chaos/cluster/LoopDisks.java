@@ -304,9 +304,15 @@ public final class LoopDisks implements AutoCloseable {
     /// @return the number of bytes written until the disk was full
     public long fill(ServerProcess node) throws IOException {
         Path filler = directory(node).resolve(FILLER);
-        byte[] bytes = new byte[FILL_BYTES];
+        // A large write fails while a few blocks are free, and a small file would still fit.
+        return appendUntilFull(filler, FILL_BYTES) + appendUntilFull(filler, BLOCK_BYTES);
+    }
+
+    private static long appendUntilFull(Path file, int bytesPerWrite) {
+        byte[] bytes = new byte[bytesPerWrite];
         long written = 0;
-        try (OutputStream out = Files.newOutputStream(filler)) {
+        try (OutputStream out =
+                Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (written < DISK_BYTES) {
                 out.write(bytes);
                 written += bytes.length;
