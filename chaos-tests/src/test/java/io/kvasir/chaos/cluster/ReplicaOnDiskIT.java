@@ -1,6 +1,7 @@
 package io.kvasir.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -175,25 +176,48 @@ class ReplicaOnDiskIT {
 
     @Test
     void replicaVotesOncePerTermAcrossPowerCut() throws Exception {
-        // They answer nobody.
         try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            start(LONG);
-            server.create(
-                    GROUP,
-                    List.of(
-                            self(),
-                            new Member(replica("one"), "127.0.0.1:" + one.getLocalPort()),
-                            new Member(replica("other"), "127.0.0.1:" + other.getLocalPort())),
-                    texts);
-            assertThat(votes("one", 5)).isTrue();
+            voteForOne(one, other);
             cutPower();
 
-            start(LONG);
-            server.open(GROUP, texts);
-            assertThat(votes("other", 5)).isFalse();
-            assertThat(votes("one", 5)).isTrue();
+            reopenWithVoteForOne();
         }
+    }
+
+    @Test
+    void replicaKeepsItsVoteThroughElectionOnFullDisk() throws Exception {
+        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            voteForOne(one, other);
+            disks.fill(node);
+            assertThatThrownBy(() -> votes("other", 6)).hasStackTraceContaining("No space left");
+            assertThat(fatal).isNotEmpty();
+            server.close();
+            disks.free(node);
+
+            reopenWithVoteForOne();
+        }
+    }
+
+    /// The two other members never respond.
+    private void voteForOne(ServerSocket one, ServerSocket other) throws IOException {
+        start(LONG);
+        server.create(
+                GROUP,
+                List.of(
+                        self(),
+                        new Member(replica("one"), "127.0.0.1:" + one.getLocalPort()),
+                        new Member(replica("other"), "127.0.0.1:" + other.getLocalPort())),
+                texts);
+        assertThat(votes("one", 5)).isTrue();
+    }
+
+    private void reopenWithVoteForOne() throws IOException {
+        start(LONG);
+        server.open(GROUP, texts);
+        assertThat(votes("other", 5)).isFalse();
+        assertThat(votes("one", 5)).isTrue();
     }
 
     private boolean votes(String candidate, long term) throws IOException {

@@ -22,11 +22,6 @@ public final class HarmlessErrorFilter extends Filter<ILoggingEvent> {
                             "(?s)(Failed appendEntries|installSnapshot failed).*"
                                     + "\\njava\\.lang\\.IllegalStateException: \\S+RaftLog is"
                                     + " expected to be opened but it is CLOSED"),
-                    // A replica received two concurrent snapshot notifications. Both write the same
-                    // membership through one temporary file, and the slower one finds it gone.
-                    Pattern.compile(
-                            "^Failed writing configuration to file.*"
-                                    + "\\njava\\.nio\\.file\\.NoSuchFileException: "),
                     // A replica that is installing a snapshot is notified again by a new leader
                     // whose log starts earlier. It continues from the snapshot regardless.
                     Pattern.compile(

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 class HarmlessErrorFilterTest {
     private static final String RATIS = "org.apache.ratis.server.RaftServer$Division";
     private static final String COPYING = "inProgressInstallSnapshotRequest: 8 is not eligible";
-    private static final String MEMBERS = "Failed writing configuration to file:raft-meta.conf";
     private static final String CLOSED =
             "a@g1-SegmentedRaftLog is expected to be opened but it is CLOSED";
 
@@ -40,8 +39,6 @@ class HarmlessErrorFilterTest {
                                 "failed",
                                 new ServerNotReadyException("current state is CLOSING")))
                 .isEqualTo(FilterReply.DENY);
-        assertThat(decided(RATIS, MEMBERS, new NoSuchFileException("raft-meta.conf.tmp")))
-                .isEqualTo(FilterReply.DENY);
         assertThat(
                         decided(
                                 RATIS,
@@ -59,7 +56,7 @@ class HarmlessErrorFilterTest {
 
     @Test
     void logsOtherErrors() {
-        assertThat(decided(RATIS, MEMBERS, new IOException("Input/output error")))
+        assertThat(decided(RATIS, "failed", new IOException("Input/output error")))
                 .isEqualTo(FilterReply.NEUTRAL);
         assertThat(decided(RATIS, "failed", new NoSuchFileException("log_0-7")))
                 .isEqualTo(FilterReply.NEUTRAL);

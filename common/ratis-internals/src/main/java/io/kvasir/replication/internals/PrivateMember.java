@@ -17,6 +17,8 @@ import org.apache.ratis.util.VersionInfo;
 public enum PrivateMember {
     /// The log, created when a replica initializes its state machine.
     REPLICA_LOG("org.apache.ratis.server.impl.ServerState", "log"),
+    /// The directory, with the records of the term, vote and members.
+    REPLICA_STORAGE("org.apache.ratis.server.impl.ServerState", "raftStorage"),
     /// The updater that applies committed entries.
     REPLICA_UPDATER("org.apache.ratis.server.impl.ServerState", "stateMachineUpdater"),
     /// The role (leader, follower or candidate) and its thread.

@@ -495,7 +495,7 @@ final class RatisLog implements ReplicatedLog {
 
     private final class Events implements StateMachineAdapter.Listener {
         @Override
-        public void opened(RaftServer.Division opened) {
+        public void opened(RaftServer.Division opened) throws IOException {
             SharedLogs.writeBy(
                     context.writer(),
                     opened,

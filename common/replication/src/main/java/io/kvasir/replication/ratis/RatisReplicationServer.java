@@ -351,7 +351,9 @@ public final class RatisReplicationServer implements ReplicationServer {
                 new LogScan(group, RatisSettings.logEntryBytes(context.config()), writer::isFresh);
         long last = scan.lastIndex(files.log(group), durable, files.marked(group));
         if (entry.phase() == Phase.INSTALLING) {
-            entry = entry.with(Math.max(durable, files.marked(group)), Phase.WHOLE);
+            // The state may be the snapshot's, whose members need not be the initial ones.
+            List<Member> initial = durable > entry.base() ? List.of() : entry.formedWith();
+            entry = new Entry(initial, Math.max(durable, files.marked(group)), Phase.WHOLE);
             files.write(group, entry);
         }
         long known = Math.max(durable, files.marked(group));

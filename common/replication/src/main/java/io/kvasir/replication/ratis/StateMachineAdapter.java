@@ -54,7 +54,7 @@ final class StateMachineAdapter extends BaseStateMachine
 
     /// A listener for the replica's other components. No method may block.
     interface Listener {
-        void opened(RaftServer.Division division);
+        void opened(RaftServer.Division division) throws IOException;
 
         /// Everything up to this position has been applied.
         void applied(LogPosition position);
@@ -466,8 +466,7 @@ final class StateMachineAdapter extends BaseStateMachine
 
     // --- events
 
-    /// Called after Ratis has tried to save the configuration, and before its entry counts as
-    /// applied.
+    /// Saves the configuration, before its entry counts as applied.
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
@@ -482,7 +481,7 @@ final class StateMachineAdapter extends BaseStateMachine
         if (term == 0) {
             notified = entry;
         }
-        // During an installation, Ratis may overwrite it with an older one from the log.
+        // During an installation, Ratis may still apply an older one from the log.
         boolean outdated = (installation != null || replaced) && index < notified.getIndex();
         try {
             members.save(outdated ? notified : entry);

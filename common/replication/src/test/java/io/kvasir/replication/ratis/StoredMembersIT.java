@@ -10,6 +10,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.storage.GroupFiles;
+import io.kvasir.replication.ratis.storage.GroupFiles.Phase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,8 +50,7 @@ final class StoredMembersIT {
     }
 
     @Test
-    void keepsMembersThatRatisFailedToSave() throws IOException {
-        block("raft-meta.conf.tmp");
+    void keepsMembersThatTheLogNoLongerHas() throws IOException {
         grow();
         purgeMembers();
 
@@ -61,16 +61,30 @@ final class StoredMembersIT {
     }
 
     @Test
-    void endsIfMembersCannotBeSaved() throws IOException {
-        block("raft-meta.conf.tmp");
-        block("new-raft-meta.conf");
+    void endsAndKeepsTheFileIfMembersCannotBeSaved() throws IOException {
+        byte[] before = Files.readAllBytes(file);
+        blockWrites();
 
         var _ = founder.log.changeMembers(cluster.members());
 
         await().atMost(TestCluster.LONG).until(() -> !cluster.fatal.isEmpty());
         stopAll();
         assertThat(cluster.fatal).singleElement().asString().contains("saving its members");
+        assertThat(file).hasBinaryContent(before);
         cluster.fatal.clear();
+    }
+
+    /// A leader keeps notifying a replica whose disk is too full for a snapshot.
+    @Test
+    void notificationOfUnchangedMembersNeedsNoWrite() throws IOException {
+        LogEntryProto saved = LogEntryProto.parseFrom(Files.readAllBytes(file));
+        blockWrites();
+
+        ((RatisLog) founder.log)
+                .adapter()
+                .notifyConfigurationChanged(0, saved.getIndex(), saved.getConfigurationEntry());
+
+        assertThat(cluster.fatal).isEmpty();
     }
 
     @Test
@@ -113,13 +127,25 @@ final class StoredMembersIT {
     }
 
     @Test
+    void neverReturnsToTheInitialMembersAfterACrashInASnapshot() throws IOException {
+        result(founder.state.flush());
+        stopAll();
+        GroupFiles files = new GroupFiles(founder.directory);
+        files.update(cluster.group, entry -> entry.with(entry.base(), Phase.INSTALLING));
+
+        founder.restart();
+
+        assertThat(StoredMembers.initial(files, cluster.group)).isEmpty();
+        cluster.write("two");
+    }
+
+    @Test
     void keepsTheMembersOfASnapshotWhileOlderEntriesAreApplied() throws Exception {
         StateMachineAdapter adapter = ((RatisLog) founder.log).adapter();
         LogEntryProto old = LogEntryProto.parseFrom(Files.readAllBytes(file));
         adapter.notifyConfigurationChanged(0, 100, old.getConfigurationEntry());
         adapter.install(founder.member(), LogPosition.NONE);
 
-        Files.write(file, old.toByteArray());
         adapter.notifyConfigurationChanged(
                 old.getTerm(), old.getIndex(), old.getConfigurationEntry());
 
@@ -138,9 +164,9 @@ final class StoredMembersIT {
         assertThatThrownBy(founder::reopen).isInstanceOf(UncheckedIOException.class);
     }
 
-    /// A directory in place of a temporary file fails every write through it.
-    private void block(String temporary) throws IOException {
-        Files.createDirectories(file.resolveSibling(temporary).resolve("occupied"));
+    /// Puts a directory in place of the temporary file.
+    private void blockWrites() throws IOException {
+        Files.createDirectories(file.resolveSibling("new-raft-meta.conf").resolve("occupied"));
     }
 
     private void grow() {

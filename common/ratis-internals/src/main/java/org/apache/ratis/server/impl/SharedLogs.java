@@ -11,11 +11,14 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.raftlog.segmented.SharedLog;
 import org.apache.ratis.server.raftlog.segmented.SharedLog.Backpressure;
 import org.apache.ratis.server.raftlog.segmented.Tombstone;
+import org.apache.ratis.server.storage.DurableStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.MemoizedCheckedSupplier;
 import org.apache.ratis.util.MemoizedSupplier;
 
-/// The installer of [SharedLog], which lets one thread write all logs of a server (decision 26).
-/// Ratis creates each log itself and has no extension point for it.
+/// The installer of [SharedLog], which lets one thread write all logs of a server (decision 26),
+/// and of its [DurableStorage]. Ratis creates both itself and has no extension point for them.
 public final class SharedLogs {
     private SharedLogs() {}
 
@@ -29,12 +32,19 @@ public final class SharedLogs {
             RaftServer.Division replica,
             Runnable flushed,
             Tombstone tombstone,
-            Backpressure backpressure) {
+            Backpressure backpressure)
+            throws IOException {
         RaftServerImpl server = (RaftServerImpl) replica;
         Object present = PrivateMember.REPLICA_LOG.get(server.getState());
         if (((MemoizedSupplier<?>) present).isInitialized()) {
             throw new IllegalStateException(server.getMemberId() + " has opened its log");
         }
+        RaftStorageImpl opened = server.getState().getStorage();
+        MemoizedCheckedSupplier<RaftStorageImpl, IOException> storage =
+                MemoizedCheckedSupplier.valueOf(() -> new DurableStorage(opened));
+        // Ratis requires the supplier to have its value already.
+        var _ = storage.get();
+        PrivateMember.REPLICA_STORAGE.set(server.getState(), storage);
         PrivateMember.REPLICA_LOG.set(
                 server.getState(),
                 MemoizedSupplier.valueOf(

@@ -13,8 +13,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ratis's copy of a group's last applied configuration, and the only one once the log is purged.
-/// Ratis ignores failures to write or read it, and would restart with earlier members.
+/// A copy of a group's last applied configuration, and the only one once the log is purged. Ratis
+/// reads it at startup, and would continue with earlier members if that failed.
 public final class ConfigurationFile {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
 
@@ -39,16 +39,21 @@ public final class ConfigurationFile {
         }
     }
 
-    /// Makes the entry durable. Usually Ratis has written it, but has not synced its rename.
+    /// Makes the entry durable. Writes nothing if the file has it, so that a full disk survives
+    /// repeated snapshot notifications.
     public synchronized void save(LogEntryProto entry) {
+        if (read().map(ConfigurationFile::withoutTerm).equals(Optional.of(withoutTerm(entry)))) {
+            return;
+        }
         try {
-            if (read().equals(Optional.of(entry))) {
-                DurableFiles.syncDirectory(path.resolveSibling("."));
-            } else {
-                DurableFiles.replace(path, ByteBuffer.wrap(entry.toByteArray()));
-            }
+            DurableFiles.replace(path, ByteBuffer.wrap(entry.toByteArray()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + path, e);
         }
+    }
+
+    /// Notifications carry no term, and Ratis reads none.
+    private static LogEntryProto withoutTerm(LogEntryProto entry) {
+        return entry.toBuilder().clearTerm().build();
     }
 }

@@ -31,8 +31,7 @@ import org.apache.ratis.util.IOUtils;
 /// Entries that a leader resends are acknowledged only once they are durable. Ratis waits only for
 /// entries that were not in the log yet.
 ///
-/// The term and vote are durable once persisted. Ratis syncs the new file but not its rename, so
-/// after a power failure a replica could vote twice in one term.
+/// A replica uses only a term and vote that are durable, also after a failed write or a restart.
 ///
 /// A replica that was removed from this disk before starts in the term of its [Tombstone].
 public final class SharedLog implements RaftLog {
@@ -124,7 +123,6 @@ public final class SharedLog implements RaftLog {
     public void persistMetadata(RaftStorageMetadata metadata) throws IOException {
         try {
             log.persistMetadata(metadata);
-            DurableFiles.syncDirectory(directory());
         } catch (IOException e) {
             // A closed, possibly deleted, replica sends no responses.
             if (worker.isAlive()) {
