@@ -343,7 +343,8 @@ public final class RatisReplicationServer implements ReplicationServer {
                     "its record or the journal of all logs was damaged, and the log may lack what"
                             + " it held");
         }
-        if (entry.phase() != Phase.FORMING && !files.hasVote(group)) {
+        if (!files.hasVote(group)
+                && !(entry.phase() == Phase.FORMING && files.resetIfUnformatted(group))) {
             throw new LogCorruptedException(group, "the record of its term and vote is damaged");
         }
         long durable = stateMachine.durablePosition().index();

@@ -280,6 +280,40 @@ final class CorruptLogIT {
         }
     }
 
+    /// A disk that fills while Ratis formats the log leaves an empty record of the vote.
+    @Test
+    void opensLogWhoseCreationRanOutOfSpace() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            TestCluster.Node node = cluster.leader();
+            node.stop();
+            GroupFiles files = new GroupFiles(node.directory);
+            files.deleteLog(cluster.group);
+            files.update(cluster.group, entry -> entry.with(0, GroupFiles.Phase.FORMING));
+            Path current = Files.createDirectories(files.log(cluster.group).resolve("current"));
+            Files.createFile(current.resolve("raft-meta"));
+            node.start();
+
+            node.reopen();
+
+            cluster.write("one");
+        }
+    }
+
+    @Test
+    void rejectsLostVoteOfLogThatBeganBeforeItsCreationEnded() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            cluster.write("one");
+            TestCluster.Node node = cluster.leader();
+            node.stop();
+            GroupFiles files = new GroupFiles(node.directory);
+            files.update(cluster.group, entry -> entry.with(0, GroupFiles.Phase.FORMING));
+            Files.writeString(files.log(cluster.group).resolve("current/raft-meta"), "");
+            node.start();
+
+            assertThatThrownBy(node::reopen).isInstanceOf(LogCorruptedException.class);
+        }
+    }
+
     @Test
     void doesNotReportLogThatWasNeverCreated() {
         try (TestCluster cluster = TestCluster.of(1, root)) {

@@ -24,6 +24,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -162,9 +163,32 @@ public final class GroupFiles {
     /// Whether Ratis's file with the group's term and vote is readable. The file is replaced
     /// atomically, and exists as soon as the log does.
     public boolean hasVote(GroupId group) {
-        return text(log(group).resolve("current").resolve("raft-meta"))
+        return text(vote(group))
                 .filter(text -> TERM.matcher(text).find() && VOTE.matcher(text).find())
                 .isPresent();
+    }
+
+    /// Removes what Ratis leaves if the disk fills while it formats a log, so that it starts over.
+    ///
+    /// @return false, without any change, if the log has been in use
+    public boolean resetIfUnformatted(GroupId group) {
+        Path vote = vote(group);
+        if (!Files.exists(vote.resolveSibling(""))) {
+            return true;
+        }
+        try (Stream<Path> files = Files.list(vote.resolveSibling(""))) {
+            if (!files.allMatch(Set.of(vote, vote.resolveSibling("raft-meta.tmp"))::contains)) {
+                return false;
+            }
+            Files.deleteIfExists(vote);
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + vote, e);
+        }
+    }
+
+    private Path vote(GroupId group) {
+        return log(group).resolve("current").resolve("raft-meta");
     }
 
     /// A corrupt record reads as `DOUBTED` instead of failing, so other groups on the disk are
