@@ -190,6 +190,30 @@ recovery() {
   healthy 2
 }
 
+has_ballast() { (($(stat -c %s "$folder/m1/node/ballast") == 32 << 20)); }
+
+full-disk() {
+  mkdir "$folder/m1"
+  mount -t tmpfs -o size=1G disk "$folder/m1"
+  found
+  start_load
+  stop_load
+  await has_ballast
+  step "restart on a full disk"
+  on 1 table create Last -p id
+  power_off 1
+  [[ $(cat /dev/zero 2>&1 >"$folder/m1/filler") = *'No space left'* ]]
+  start 1
+  started 1
+  sdk check
+
+  step "free the disk"
+  rm "$folder/m1/filler"
+  healthy 1
+  start_load
+  stop_load
+}
+
 "$3"
 step "check all acknowledged writes"
 sdk check

@@ -49,7 +49,7 @@ class MachinesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lifecycle", "replacement", "recovery"})
+    @ValueSource(strings = {"lifecycle", "replacement", "recovery", "full-disk"})
     @Timeout(1200)
     void losesNoWrite(String scenario) throws Exception {
         assertThat(

@@ -1,5 +1,7 @@
 package io.kvasir.node.app;
 
+import io.kvasir.model.cluster.DiskReserve;
+import io.kvasir.runtime.http.DiskSpace;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,14 +11,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A file that holds disk space back for the time when another program has taken all the rest.
-final class Ballast {
+public final class Ballast {
     private static final Logger LOG = LoggerFactory.getLogger(Ballast.class);
     private static final int STEP_BYTES = 1 << 20;
 
     private final File file;
 
-    Ballast(Path directory) {
+    /// @param directory a node's data directory
+    public Ballast(Path directory) {
         file = directory.resolve("ballast").toFile();
+    }
+
+    /// On a full disk, releases half of the ballast so that the process can start.
+    public void releaseForStart(DiskSpace disk) {
+        long bytesMax = DiskReserve.of(disk.totalBytes()).ballastBytes();
+        if (disk.freeBytes() < bytesMax * 3 / 8) {
+            resize(bytes() - bytesMax / 2);
+        }
     }
 
     long bytes() {

@@ -26,15 +26,12 @@ final class DiskMonitor implements LocalDisk {
     private volatile boolean mayFlush;
     private DiskPressure sampled = DiskPressure.NONE;
 
-    /// On a full disk, releases half of the ballast so that the node can start.
     DiskMonitor(DiskSpace disk, Path directory, DelayProbes probes) {
         this.probes = probes;
         this.disk = disk;
         ballast = new Ballast(directory);
         reserve = DiskReserve.of(disk.totalBytes());
-        if (disk.freeBytes() < reserve.ballastBytes() * 3 / 8) {
-            ballast.resize(ballast.bytes() - reserve.ballastBytes() / 2);
-        }
+        ballast.releaseForStart(disk);
         mayFlush = !measure().isAtLeast(DiskPressure.LOW);
     }
 

@@ -5,6 +5,7 @@ import io.kvasir.control.app.ControlPlane;
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.launcher.machine.MachinePages.Part;
 import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.node.app.Ballast;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
 import io.kvasir.proto.internal.v1.JoinToken;
@@ -17,6 +18,7 @@ import io.kvasir.router.app.RouterConfig;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.http.AdminServer;
+import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.ServerHost;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
@@ -70,6 +72,8 @@ public final class RunningMachine implements AutoCloseable {
         Closing parts = new Closing();
         try {
             parts.add(directory.open());
+            // The control plane starts before the node, and needs space too.
+            new Ballast(directory.node()).releaseForStart(new DiskSpace(directory.node()));
             // A crash leaves it behind.
             directory.delete(MachineDirectory.ENDPOINT);
             MachineSettings settings = MachineSettings.resolve(directory, flags, token);
