@@ -8,6 +8,7 @@ import {
   DeleteTableCommand,
   DynamoDBClient,
   PutItemCommand,
+  waitUntilTableExists,
 } from '@aws-sdk/client-dynamodb'
 import {
   DescribeStreamCommand,
@@ -35,6 +36,7 @@ test('changes are read from the first to the last', async () => {
     KeySchema: [{ AttributeName: 'id', KeyType: 'HASH' }],
     StreamSpecification: { StreamEnabled: true, StreamViewType: 'NEW_IMAGE' },
   }))
+  await waitUntilTableExists({ client: tables, minDelay: 1, maxWaitTime: 60 }, { TableName })
   const Key = { id: { S: 'a' } }
   await tables.send(new PutItemCommand({ TableName, Item: { ...Key, data: { B: Uint8Array.of(1, 2) } } }))
   await tables.send(new DeleteItemCommand({ TableName, Key }))

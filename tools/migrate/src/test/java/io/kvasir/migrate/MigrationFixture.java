@@ -155,6 +155,7 @@ final class MigrationFixture implements AutoCloseable {
                                         .keySchema(keySchema("pk", "version"))
                                         .projection(shown -> shown.projectionType("KEYS_ONLY")))
                         .tags(tag -> tag.key("team").value("shop")));
+        source.waiter().waitUntilTableExists(request -> request.tableName(table));
         source.updateTimeToLive(update ->
                 update.tableName(table)
                         .timeToLiveSpecification(

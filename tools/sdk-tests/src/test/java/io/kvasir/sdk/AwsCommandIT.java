@@ -81,6 +81,7 @@ class AwsCommandIT {
                           --attribute-definitions AttributeName=id,AttributeType=S \
                           --key-schema AttributeName=id,KeyType=HASH \
                           --stream-specification StreamEnabled=true,StreamViewType=KEYS_ONLY
+                        ddb wait table-exists --table-name Streamed
                         ddb put-item --table-name Streamed --item '{"id":{"S":"first"}}'
                         arn=$(streams list-streams --table-name Streamed --query 'Streams[0].StreamArn')
                         shard=$(streams describe-stream --stream-arn $arn --query 'StreamDescription.Shards[0].ShardId')

@@ -50,23 +50,22 @@ class StreamsClientIT {
 
     /// @return the stream's ARN
     static String createTable(DynamoDbClient client, String name, StreamViewType view) {
-        return client.createTable(table ->
-                        table.tableName(name)
-                                .billingMode(BillingMode.PAY_PER_REQUEST)
-                                .attributeDefinitions(
-                                        AttributeDefinition.builder()
-                                                .attributeName("id")
-                                                .attributeType(ScalarAttributeType.S)
-                                                .build())
-                                .keySchema(
-                                        KeySchemaElement.builder()
-                                                .attributeName("id")
-                                                .keyType(KeyType.HASH)
-                                                .build())
-                                .streamSpecification(
-                                        stream -> stream.streamEnabled(true).streamViewType(view)))
-                .tableDescription()
-                .latestStreamArn();
+        client.createTable(table ->
+                table.tableName(name)
+                        .billingMode(BillingMode.PAY_PER_REQUEST)
+                        .attributeDefinitions(
+                                AttributeDefinition.builder()
+                                        .attributeName("id")
+                                        .attributeType(ScalarAttributeType.S)
+                                        .build())
+                        .keySchema(
+                                KeySchemaElement.builder()
+                                        .attributeName("id")
+                                        .keyType(KeyType.HASH)
+                                        .build())
+                        .streamSpecification(
+                                stream -> stream.streamEnabled(true).streamViewType(view)));
+        return TestTables.awaitActive(client, name).latestStreamArn();
     }
 
     static void put(DynamoDbClient client, String table, String id, int number) {
