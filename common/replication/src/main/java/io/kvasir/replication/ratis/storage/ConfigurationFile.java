@@ -39,8 +39,8 @@ public final class ConfigurationFile {
         }
     }
 
-    /// Makes the entry durable. Writes nothing if the file has it, so that a full disk survives
-    /// repeated snapshot notifications.
+    /// Makes the entry durable. Writes nothing if the file has it, so that repeated snapshot
+    /// notifications cannot stop a node whose disk is full.
     public synchronized void save(LogEntryProto entry) {
         if (read().map(ConfigurationFile::withoutTerm).equals(Optional.of(withoutTerm(entry)))) {
             return;
