@@ -2,6 +2,7 @@ package io.kvasir.chaos.cluster;
 
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.runtime.file.DirectoryContent;
+import io.kvasir.runtime.lifecycle.Polling;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,8 +31,8 @@ public final class LoopDisks implements AutoCloseable {
     private static final long PROBE_BYTES = 4L << 20;
     private static final int BLOCK_BYTES = 4096;
     private static final Pattern FREE_BLOCK = Pattern.compile("Free blocks found: (\\d+)");
-    private static final long UNMOUNT_NANOS_MAX = 20_000_000_000L;
-    private static final long UNMOUNT_PAUSE_NANOS = 100_000_000;
+    private static final Duration RELEASE_MAX = Duration.ofSeconds(20);
+    private static final Duration RELEASE_POLL = Duration.ofMillis(100);
     private static final int FILL_BYTES = 1 << 20;
     private static final String FILLER = "filler";
 
@@ -258,27 +259,26 @@ public final class LoopDisks implements AutoCloseable {
     /// Makes the disk usable again after a power cut or a file system error. It must not be in use.
     public void remount(ServerProcess node) throws IOException {
         Path directory = mount(node);
-        unmount(directory);
+        // A killed process's open files are released shortly after it exits.
+        awaitRelease(() -> space.unavailableReason("umount", directory.toString()));
         mounts.remove(node.name());
+        // So is a container's copy of the mount, which does not prevent the unmount. Until then,
+        // e2fsck would corrupt the file system, and a new mount would reuse the failed one.
+        awaitRelease(() ->
+                attached(node)
+                        .map(device -> node.name() + "'s disk " + device + " is still in use"));
         // 1: errors were corrected.
         Shell.run(
                 "/bin/sh", "-c", "e2fsck -p -f '" + images.get(node.name()) + "' || [ $? -eq 1 ]");
         mount(node.name(), directory);
     }
 
-    /// A killed process's open files are released shortly after it exits.
-    private void unmount(Path directory) {
-        long start = System.nanoTime();
-        while (true) {
-            try {
-                space.run("umount", directory.toString());
-                return;
-            } catch (IllegalStateException e) {
-                if (System.nanoTime() - start > UNMOUNT_NANOS_MAX) {
-                    throw e;
-                }
-            }
-            LockSupport.parkNanos(UNMOUNT_PAUSE_NANOS);
+    private static void awaitRelease(Supplier<Optional<String>> obstacle) {
+        if (!Polling.until(() -> obstacle.get().isEmpty(), RELEASE_POLL, RELEASE_MAX)) {
+            obstacle.get()
+                    .ifPresent(reason -> {
+                        throw new IllegalStateException(reason);
+                    });
         }
     }
 
@@ -354,8 +354,14 @@ public final class LoopDisks implements AutoCloseable {
     }
 
     private Path device(ServerProcess node) {
+        return attached(node)
+                .orElseThrow(() -> new IllegalStateException(node.name() + " has no loop device"));
+    }
+
+    /// The kernel detaches a loop device when its last mount is gone.
+    private Optional<Path> attached(ServerProcess node) {
         String line = Shell.run("losetup", "-n", "-O", "NAME", "-j", image(node).toString());
-        return Path.of(line.strip());
+        return line.isBlank() ? Optional.empty() : Optional.of(Path.of(line.strip()));
     }
 
     private Path image(ServerProcess node) {

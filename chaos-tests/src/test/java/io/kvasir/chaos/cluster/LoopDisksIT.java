@@ -13,9 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +57,35 @@ class LoopDisksIT {
             } finally {
                 other.destroyForcibly().waitFor();
             }
+        }
+    }
+
+    /// A killed container keeps its copy of a mount for a moment.
+    @Test
+    void repairsDiskOnlyAfterEveryCopyOfItsMountIsGone() throws Exception {
+        try (MountNamespace space = MountNamespace.open(directory);
+                LoopDisks disks = LoopDisks.mounted(List.of(node), space);
+                ExecutorService executor = Executors.newSingleThreadExecutor()) {
+            List<String> command = new ArrayList<>(space.entering());
+            command.addAll(List.of("unshare", "--mount", "sh", "-c", "echo; exec cat"));
+            Process container = new ProcessBuilder(command).start();
+            Future<?> repair;
+            try {
+                assertThat(container.getInputStream().read()).isEqualTo('\n');
+                disks.cutPower(node);
+                repair =
+                        executor.submit(() -> {
+                            disks.remount(node);
+                            return null;
+                        });
+                await().during(Duration.ofSeconds(2)).until(() -> !repair.isDone());
+            } finally {
+                container.destroyForcibly().waitFor();
+            }
+            repair.get();
+
+            assertThat(Files.writeString(space.reached(node.data()).resolve("file"), "text"))
+                    .hasContent("text");
         }
     }
 
