@@ -284,19 +284,33 @@ final class CorruptLogIT {
     @Test
     void opensLogWhoseCreationRanOutOfSpace() throws IOException {
         try (TestCluster cluster = TestCluster.of(1, root)) {
-            TestCluster.Node node = cluster.leader();
-            node.stop();
-            GroupFiles files = new GroupFiles(node.directory);
-            files.deleteLog(cluster.group);
-            files.update(cluster.group, entry -> entry.with(0, GroupFiles.Phase.FORMING));
-            Path current = Files.createDirectories(files.log(cluster.group).resolve("current"));
-            Files.createFile(current.resolve("raft-meta"));
-            node.start();
-
-            node.reopen();
+            restartWithOnlyVote(cluster, "").reopen();
 
             cluster.write("one");
         }
+    }
+
+    /// A new replica can vote before it has any entry, and before its creation is recorded.
+    @Test
+    void rejectsCorruptVoteOfLogWithoutEntries() throws IOException {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            TestCluster.Node node = restartWithOnlyVote(cluster, "tdrm=1\nvotedFor=other\n");
+
+            assertThatThrownBy(node::reopen).isInstanceOf(LogCorruptedException.class);
+        }
+    }
+
+    private static TestCluster.Node restartWithOnlyVote(TestCluster cluster, String vote)
+            throws IOException {
+        TestCluster.Node node = cluster.leader();
+        node.stop();
+        GroupFiles files = new GroupFiles(node.directory);
+        files.deleteLog(cluster.group);
+        files.update(cluster.group, entry -> entry.with(0, GroupFiles.Phase.FORMING));
+        Path current = Files.createDirectories(files.log(cluster.group).resolve("current"));
+        Files.writeString(current.resolve("raft-meta"), vote);
+        node.start();
+        return node;
     }
 
     @Test

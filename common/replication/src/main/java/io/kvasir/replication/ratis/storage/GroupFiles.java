@@ -65,7 +65,7 @@ public final class GroupFiles {
 
     /// The life cycle phase of a log. `word` is its stored form.
     public enum Phase {
-        /// The log may not exist yet, and the replica has sent no response.
+        /// The log may not exist yet. The phase ends just after the replica begins to respond.
         FORMING("forming"),
         /// The log exists and has everything that it acknowledged.
         WHOLE("whole"),
@@ -170,14 +170,15 @@ public final class GroupFiles {
 
     /// Removes what Ratis leaves if the disk fills while it formats a log, so that it starts over.
     ///
-    /// @return false, without any change, if the log has been in use
+    /// @return false, without any change, if the log may have had an entry or a vote
     public boolean resetIfUnformatted(GroupId group) {
         Path vote = vote(group);
         if (!Files.exists(vote.resolveSibling(""))) {
             return true;
         }
         try (Stream<Path> files = Files.list(vote.resolveSibling(""))) {
-            if (!files.allMatch(Set.of(vote, vote.resolveSibling("raft-meta.tmp"))::contains)) {
+            if (!files.allMatch(Set.of(vote, vote.resolveSibling("raft-meta.tmp"))::contains)
+                    || (Files.exists(vote) && Files.size(vote) > 0)) {
                 return false;
             }
             Files.deleteIfExists(vote);
