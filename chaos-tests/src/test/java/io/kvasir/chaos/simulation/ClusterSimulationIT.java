@@ -16,6 +16,11 @@ class ClusterSimulationIT {
     }
 
     @Test
+    void replicasAreEqualAfterAMergeRewindsAnIndexFeed() {
+        assertThat(new ClusterRun(new Seed(0x8dc3b4b0aa98a646L)).run().failures()).isEmpty();
+    }
+
+    @Test
     void coversEarlyTablesAndEveryOperation() {
         Set<String> uncovered =
                 new TreeSet<>(
