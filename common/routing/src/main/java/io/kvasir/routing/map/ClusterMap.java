@@ -212,7 +212,8 @@ public final class ClusterMap {
     }
 
     /// This map with the partitions that a storage node reports; the same instance if none is
-    /// newer.
+    /// newer. A replica that is not open or has not joined yet knows no members. Its report is
+    /// ignored, because it would leave no node to ask for a better one.
     public ClusterMap corrected(List<Partition> owners) {
         PartitionMap present = partitions;
         if (present == null) {
@@ -220,6 +221,7 @@ public final class ClusterMap {
         }
         List<Partition> newer =
                 owners.stream()
+                        .filter(partition -> !partition.replicas().isEmpty())
                         .filter(partition ->
                                 isNewer(partition, present.overlapping(partition.range()), owners))
                         .toList();

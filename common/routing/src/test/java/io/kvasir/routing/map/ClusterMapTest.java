@@ -7,6 +7,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.MapUpdate;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterMapTest {
     private static final Bytes M = Bytes.utf8("m");
+    private static final List<ReplicaId> REPLICAS = List.of(ReplicaId.parse("a.s1"));
 
     @Test
     void aLaterEpochAndAnUnknownYoungerPartitionAreNewerThanWhatTheyOverlap() {
@@ -37,6 +39,20 @@ class ClusterMapTest {
         ClusterMap map = map(left, right);
         assertThat(map.corrected(List.of(partition(1, 1, KeyRange.ALL)))).isSameAs(map);
         assertThat(map.corrected(List.of(left, right))).isSameAs(map);
+    }
+
+    @Test
+    void ignoresACorrectionThatNamesNoReplica() {
+        Partition left = partition(1, 2, new KeyRange(Bytes.EMPTY, M));
+        Partition right = partition(2, 1, new KeyRange(M, null));
+        Partition unopened =
+                new Partition(
+                        right.id(), right.epoch(), right.range(), List.of(), Optional.empty());
+
+        ClusterMap map = map(partition(1, 1, KeyRange.ALL)).corrected(List.of(left, unopened));
+
+        assertThat(map.partitions()).containsExactly(left, partition(1, 1, right.range()));
+        assertThat(map.corrected(List.of(left, right)).partitions()).containsExactly(left, right);
     }
 
     @Test
@@ -160,6 +176,6 @@ class ClusterMapTest {
 
     private static Partition partition(long id, long epoch, KeyRange range) {
         return new Partition(
-                new PartitionId(id), new Epoch(epoch), range, List.of(), Optional.empty());
+                new PartitionId(id), new Epoch(epoch), range, REPLICAS, Optional.empty());
     }
 }

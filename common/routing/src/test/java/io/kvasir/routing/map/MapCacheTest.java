@@ -11,6 +11,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
@@ -137,7 +138,11 @@ class MapCacheTest {
 
     private static Partition partition(long id, long epoch, KeyRange range) {
         return new Partition(
-                new PartitionId(id), new Epoch(epoch), range, List.of(), Optional.empty());
+                new PartitionId(id),
+                new Epoch(epoch),
+                range,
+                List.of(ReplicaId.parse("a.s1")),
+                Optional.empty());
     }
 
     private static MapUpdate full(long version, Partition... partitions) {
