@@ -9,6 +9,7 @@ import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.v1.Table;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -305,7 +306,8 @@ public final class TableArchive {
                             base.from() > oldestBase
                                     || timeline.bases().isEmpty()
                                     || (segment.to() < oldestBase
-                                            && timeline.reach(base.from()) >= segment.to()))
+                                            && timeline.reach(base.from()) >= segment.to()
+                                            && !hasExpired(base, timeline)))
                     .ifPresent(base -> lost.add(name(base)));
         }
         // A table is listed only after its first segment is stored, and so is a base.
@@ -317,6 +319,14 @@ public final class TableArchive {
             lost.add(manifests + "log-*");
         }
         return List.copyOf(lost);
+    }
+
+    /// Whether a base that is older than all present ones served only times before the recovery
+    /// period. Its log remains while garbage collection is under way, or if that was interrupted.
+    private boolean hasExpired(Span base, Timeline timeline) {
+        long served = Math.min(timeline.reach(base.from()), timeline.bases().getFirst().to());
+        Duration period = Duration.ofDays(manifest(timeline.segments().getLast()).getDays());
+        return Versions.millis(served) < Versions.millis(timeline.end()) - period.toMillis();
     }
 
     /// Protects a version and all later ones from garbage collection, also by another cluster.

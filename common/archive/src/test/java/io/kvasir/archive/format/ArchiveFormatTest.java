@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.BackupManifest;
@@ -32,6 +33,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchiveFormatTest {
@@ -149,6 +151,26 @@ class ArchiveFormatTest {
 
         table.collectGarbage(38, 0);
         assertThat(problems(plain)).isEmpty();
+    }
+
+    /// A garbage collection that is interrupted after the base leaves its log.
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 1"})
+    void baseIsLostOnlyIfItServesTimesInTheRecoveryPeriod(int days, int lost) {
+        writeSample(plain);
+        Span newer = new Span(Span.Kind.BASE, 35, 36);
+        commit(table, newer, RecoveryManifest.newBuilder());
+        table.commit(
+                new Span(Span.Kind.LOG, 30, Versions.endOf(Duration.ofHours(25).toMillis())),
+                RecoveryManifest.newBuilder()
+                        .setTable(TABLE)
+                        .setDays(days)
+                        .setBase(newer.name())
+                        .build());
+
+        objects.delete(table.name(new Span(Span.Kind.BASE, 10, 12)));
+
+        assertThat(problems(plain)).hasSize(lost);
     }
 
     @Test
