@@ -50,6 +50,8 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that data directories of released versions open with the same contents. Each archive has
 /// `cluster`, the directory of a killed `kvasir dev`, and `shown`, that version's export of it. The
@@ -57,9 +59,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// transactions, and split and merged partitions.
 ///
 /// From 0.2.0 on there is also the table `Orders`, with two GSIs, an LSI, TTL, and a stream that
-/// spans splits and a merge. 0.3.0 adds a backup of each of these tables, and 0.4.0 the table
-/// `Vectors` with a vector index. The nodes' clocks are set to just after the archives were made,
-/// so that nothing in them expires as the calendar moves on.
+/// spans splits and a merge. 0.3.0 adds a backup of each of these tables, 0.4.0 the table `Vectors`
+/// with a vector index, and 0.5.0 a finished bulk delete. The nodes' clocks are set to just after
+/// the archives were made, so that no item or change expires as the calendar moves on.
 class ReleasedDataIT {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
@@ -71,7 +73,7 @@ class ReleasedDataIT {
 
     /// Later than every write in the archives, and within the 30 days for which `Orders` keeps
     /// changes.
-    private static final Instant AFTER_RELEASE = Instant.parse("2027-01-02T08:45:00Z");
+    private static final Instant AFTER_RELEASE = Instant.parse("2027-01-04T10:35:00Z");
 
     private static final Map<String, String> ORDERS = Map.of("TableName", "Orders");
     private static final List<String> INDEXES = List.of("byCity", "byState", "byTotal");
@@ -119,10 +121,11 @@ class ReleasedDataIT {
                 });
     }
 
-    @Test
-    void opensTheDataOfRelease040AndSearchesItsVectors() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0"})
+    void opensTheDataOfLaterReleasesAndSearchesTheirVectors(String version) throws Exception {
         open(
-                "0.4.0",
+                version,
                 (client, dynamoDb) -> {
                     assertThat(client.listTables())
                             .containsExactly("Bytes", "Number", "Orders", "Text", "Vectors");
