@@ -22,6 +22,16 @@ public enum Safeguard {
     TOKEN_CHECK,
     /// A log entry is synced to disk before it counts as replicated.
     LOG_SYNC,
+    /// A follower acknowledges an entry that its leader repeats only once the entry is on disk.
+    REPEATED_APPEND_SYNC,
+    /// A follower grants no vote between its check of a leader's term and its append.
+    APPEND_GATE,
+    /// A replica that is added again keeps the term and the log position of the removed one.
+    REPLICA_TOMBSTONE,
+    /// A replica votes for a candidate that it does not know, if that has a longer log.
+    UNKNOWN_CANDIDATE_VOTE,
+    /// A replica resumes from an installed snapshot even if its leader sends no more notifications.
+    SNAPSHOT_RESUME,
     /// A partition map older than the current one is ignored.
     MAP_VERSION,
     /// The child of a split starts with its parent's data.

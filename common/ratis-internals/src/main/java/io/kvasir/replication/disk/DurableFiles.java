@@ -1,5 +1,6 @@
 package io.kvasir.replication.disk;
 
+import io.kvasir.replication.probe.DiskProbe;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,6 +25,7 @@ public final class DurableFiles {
     /// Creates or replaces a file. After a power failure it has either the old or the new content.
     public static void replace(Path file, ByteBuffer content) throws IOException {
         Path temporary = file.resolveSibling(TEMPORARY_PREFIX + file.getFileName());
+        DiskProbe.CHANGING.reached(temporary);
         try (FileChannel channel =
                 FileChannel.open(
                         temporary,
@@ -40,15 +42,18 @@ public final class DurableFiles {
 
     /// Durably renames a file whose content is already durable, replacing the target.
     public static void rename(Path file, Path name) throws IOException {
+        DiskProbe.CHANGING.reached(name);
         Files.move(file, name, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncDirectory(directory(name));
     }
 
     /// Makes the directory's entries durable.
     public static void syncDirectory(Path directory) throws IOException {
+        DiskProbe.SYNCING.reached(directory);
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
+        DiskProbe.SYNCED.reached(directory);
     }
 
     private static Path directory(Path file) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.kvasir.model.Safeguard;
 import io.kvasir.replication.disk.DurableFiles;
+import io.kvasir.replication.probe.DiskProbe;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A log file that is open for writing. Only the writer thread appends; any thread may sync.
 public final class LogFile implements Closeable {
+    private final Path path;
     private final String name;
     private final FileChannel channel;
     private volatile long length;
@@ -23,7 +25,8 @@ public final class LogFile implements Closeable {
     /// The first sync failure. Its data may be lost even if a later sync succeeds.
     private @Nullable IOException failure;
 
-    private LogFile(String name, FileChannel channel, long length) {
+    private LogFile(Path root, String name, FileChannel channel, long length) {
+        this.path = root.resolve(name);
         this.name = name;
         this.channel = channel;
         this.length = length;
@@ -38,7 +41,7 @@ public final class LogFile implements Closeable {
                         root.resolve(name),
                         StandardOpenOption.CREATE_NEW,
                         StandardOpenOption.WRITE);
-        LogFile file = new LogFile(name, channel, 0);
+        LogFile file = new LogFile(root, name, channel, 0);
         file.append(first);
         file.force();
         DurableFiles.syncDirectory(requireNonNull(root.resolve(name).getParent()));
@@ -49,7 +52,7 @@ public final class LogFile implements Closeable {
     /// here would not repair an earlier failed sync. Its length is durable on return.
     static LogFile open(Path root, String name) throws IOException {
         FileChannel channel = FileChannel.open(root.resolve(name), StandardOpenOption.WRITE);
-        LogFile file = new LogFile(name, channel, channel.size());
+        LogFile file = new LogFile(root, name, channel, channel.size());
         file.force();
         return file;
     }
@@ -67,7 +70,7 @@ public final class LogFile implements Closeable {
     }
 
     void append(ByteBuffer bytes) throws IOException {
-        length = write(channel, bytes, length);
+        length = write(path, channel, bytes, length);
     }
 
     /// Makes all appended data durable.
@@ -80,7 +83,7 @@ public final class LogFile implements Closeable {
         long upTo = length;
         if (forced < upTo) {
             try {
-                sync(channel);
+                sync(path, channel);
             } catch (IOException e) {
                 failure = e;
                 throw e;
@@ -103,7 +106,9 @@ public final class LogFile implements Closeable {
     }
 
     /// @return the position after the written bytes
-    static long write(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
+    static long write(Path path, FileChannel channel, ByteBuffer bytes, long position)
+            throws IOException {
+        DiskProbe.CHANGING.reached(path);
         long next = position;
         while (bytes.hasRemaining()) {
             next += channel.write(bytes, next);
@@ -111,9 +116,11 @@ public final class LogFile implements Closeable {
         return next;
     }
 
-    static void sync(FileChannel channel) throws IOException {
+    static void sync(Path path, FileChannel channel) throws IOException {
         if (!Safeguard.LOG_SYNC.isOff()) {
+            DiskProbe.SYNCING.reached(path);
             channel.force(false);
+            DiskProbe.SYNCED.reached(path);
         }
     }
 }

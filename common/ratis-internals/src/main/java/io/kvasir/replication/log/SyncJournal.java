@@ -116,6 +116,7 @@ public final class SyncJournal implements Closeable {
 
     /// One of the journal's two files.
     private static final class Volume implements Closeable {
+        private final Path path;
         private final FileChannel channel;
 
         /// The logs that have data in this file.
@@ -130,6 +131,7 @@ public final class SyncJournal implements Closeable {
         private volatile long length;
 
         Volume(Path path, long turn) throws IOException {
+            this.path = path;
             channel =
                     FileChannel.open(
                             path,
@@ -141,8 +143,8 @@ public final class SyncJournal implements Closeable {
 
         private void begin(long newTurn) throws IOException {
             ByteBuffer empty = sealed(ByteBuffer.allocate(HEADER_BYTES), newTurn);
-            LogFile.write(channel, empty, 0);
-            LogFile.sync(channel);
+            LogFile.write(path, channel, empty, 0);
+            LogFile.sync(path, channel);
             logs.clear();
             turn = newTurn;
             length = HEADER_BYTES;
@@ -165,9 +167,9 @@ public final class SyncJournal implements Closeable {
                 throw new IOException("an earlier sync of the journal failed", failure);
             }
             logs.addAll(batch.logs());
-            long end = LogFile.write(channel, sealed(batch.bytes(), turn), length);
+            long end = LogFile.write(path, channel, sealed(batch.bytes(), turn), length);
             try {
-                LogFile.sync(channel);
+                LogFile.sync(path, channel);
             } catch (IOException e) {
                 failure = e;
                 throw e;

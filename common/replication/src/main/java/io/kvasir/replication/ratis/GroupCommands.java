@@ -1,8 +1,10 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
+import io.kvasir.replication.probe.Probe;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
@@ -210,7 +212,9 @@ final class GroupCommands {
     /// After a delay, this method therefore sends the notification locally, on behalf of the known
     /// leader.
     void resumeAfterSnapshot(RaftServer.Division division, long installedNanos, long nowNanos) {
-        if (installedNanos == 0 || nowNanos - installedNanos < RESUME_WAIT_NANOS) {
+        if (Safeguard.SNAPSHOT_RESUME.isOff()
+                || installedNanos == 0
+                || nowNanos - installedNanos < RESUME_WAIT_NANOS) {
             return;
         }
         RaftPeerId leader = division.getInfo().getLeaderId();
@@ -241,6 +245,7 @@ final class GroupCommands {
                 resuming,
                 "resuming after a snapshot",
                 () -> {
+                    Probe.RESUMED_WITHOUT_NOTIFICATION.reached();
                     ((RaftServerProtocol) division).installSnapshot(call);
                     return null;
                 });

@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 ///   in this range without leader contact; the heartbeat interval is about a quarter to half of the
 ///   minimum
 /// @param entryBytesMax the longest entry that `append` accepts
+/// @param segmentBytes the size of a log file, which is the unit of purging
 /// @param flush the limits that trigger a state machine flush
 /// @param kept the log retention for lagging followers
 /// @param installsMax the limit on concurrent snapshot pulls, over all groups
@@ -39,6 +40,7 @@ public record RatisConfig(
         Duration electionTimeoutMin,
         Duration electionTimeoutMax,
         int entryBytesMax,
+        int segmentBytes,
         Flush flush,
         Retention kept,
         int installsMax,
@@ -121,6 +123,7 @@ public record RatisConfig(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
                 ENTRY_BYTES_MAX,
+                4 << 20,
                 Flush.DEFAULT,
                 Retention.DEFAULT,
                 2,

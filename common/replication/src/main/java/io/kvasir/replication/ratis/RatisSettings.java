@@ -100,7 +100,7 @@ final class RatisSettings {
         int entryBytes = logEntryBytes(config);
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytes));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(writeBufferBytes(config)));
-        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(4L << 20));
+        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(config.segmentBytes()));
         // In addition to the open segment. Long-lived entries cause full garbage collections.
         Log.setSegmentCacheNumMax(properties, 1);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(4L << 20));
@@ -117,7 +117,7 @@ final class RatisSettings {
         Log.setLogMetadataEnabled(properties, false);
         // The default appends entries on another thread, after the leader's term was checked: see
         // GroupGate.
-        Log.setAppendEntriesComposeEnabled(properties, false);
+        Log.setAppendEntriesComposeEnabled(properties, Safeguard.APPEND_GATE.isOff());
         // Otherwise Ratis truncates a segment after a single failed read. LogScan has already
         // removed a torn end.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);

@@ -1,6 +1,7 @@
 package org.apache.ratis.server.impl;
 
 import io.kvasir.replication.internals.PrivateMember;
+import io.kvasir.replication.probe.Probe;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState;
 
@@ -17,6 +18,7 @@ public final class Staging {
         LeaderStateImpl leader = (LeaderStateImpl) leadership;
         boolean behind = followerTerm > leader.getCurrentTerm();
         if (behind) {
+            Probe.FOLLOWER_IN_LATER_TERM.reached();
             leader.submitStepDownEvent(followerTerm, LeaderState.StepDownReason.HIGHER_TERM);
         }
         return behind;
@@ -30,7 +32,10 @@ public final class Staging {
                     .getLeaderState()
                     .filter(leader -> leader.isRunning() && leader.inStagingState())
                     .map(PrivateMember.LEADER_STAGING::get)
-                    .ifPresent(PrivateMember.STAGING_FAIL::call);
+                    .ifPresent(staging -> {
+                        Probe.CHANGE_ABORTED.reached();
+                        PrivateMember.STAGING_FAIL.call(staging);
+                    });
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis.transport;
 
+import io.kvasir.model.Safeguard;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +35,10 @@ public final class GroupGate {
     }
 
     private boolean runExclusively(RaftGroupId group, Runnable call, Duration wait) {
+        if (Safeguard.APPEND_GATE.isOff()) {
+            call.run();
+            return true;
+        }
         ReentrantLock lock = locks[Math.floorMod(group.hashCode(), LOCKS)];
         try {
             if (!lock.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
