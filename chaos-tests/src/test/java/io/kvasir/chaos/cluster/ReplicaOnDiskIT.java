@@ -20,6 +20,7 @@ import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
+import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.StateMachine;
 import io.kvasir.replication.ratis.Ballot;
 import io.kvasir.replication.ratis.RatisConfig;
@@ -85,7 +86,8 @@ class ReplicaOnDiskIT {
         }
 
         @Override
-        public LogPosition install(Member source, LogPosition atLeast) throws IOException {
+        public LogPosition install(Member source, LogPosition atLeast, SnapshotMembers members)
+                throws IOException {
             throw new IOException("there is nobody to copy from");
         }
 

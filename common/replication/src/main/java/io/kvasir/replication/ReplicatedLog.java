@@ -62,6 +62,12 @@ public interface ReplicatedLog {
     /// election waits for handshakes and for its code to load. Best effort; does not block.
     default void connectTo(ReplicaId member) {}
 
+    /// The group's members as of an applied index, for a snapshot at that index. The bytes are
+    /// opaque and checksummed, and go to the receiver's [SnapshotMembers]. Empty if unknown.
+    default Bytes membershipAt(long index) {
+        return Bytes.EMPTY;
+    }
+
     /// The position of the last entry in the local log, committed or not.
     default LogPosition lastPosition() {
         return LogPosition.NONE;

@@ -35,10 +35,12 @@ public interface StateMachine {
     /// that this replica needs. It blocks on a dedicated thread, and nothing is applied meanwhile.
     /// The snapshot is durable on return.
     ///
+    /// @param members must receive the snapshot's membership before the state is replaced
     /// @return the position of the installed snapshot
     /// @throws IOException if the transfer failed and the state is unchanged; it is retried after a
     ///   delay
-    LogPosition install(Member source, LogPosition atLeast) throws IOException;
+    LogPosition install(Member source, LogPosition atLeast, SnapshotMembers members)
+            throws IOException;
 
     /// The progress of a running `install`, without which no log is held for it. Must not block.
     default SnapshotProgress installProgress() {

@@ -1,5 +1,6 @@
 package io.kvasir.control.app;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.Leadership;
@@ -64,6 +65,12 @@ final class DeferredLog implements ReplicatedLog {
                         new LinkedHashMap<>(),
                         0)
                 : formed.status();
+    }
+
+    @Override
+    public Bytes membershipAt(long index) {
+        ReplicatedLog formed = log;
+        return formed == null ? Bytes.EMPTY : formed.membershipAt(index);
     }
 
     @Override

@@ -111,7 +111,7 @@ final class PeerClient implements StateSource, AutoCloseable {
     }
 
     @Override
-    public byte[] pull(Member source, LogPosition atLeast) throws IOException {
+    public Copy pull(Member source, LogPosition atLeast) throws IOException {
         try {
             Iterator<PullStateChunk> chunks =
                     stub(directory.of(source), PULL_MILLIS_MAX)
@@ -127,10 +127,13 @@ final class PeerClient implements StateSource, AutoCloseable {
         }
     }
 
-    private static byte[] join(Iterator<PullStateChunk> chunks, Member source) throws IOException {
+    private static Copy join(Iterator<PullStateChunk> chunks, Member source) throws IOException {
         ByteString.Output joined = ByteString.newOutput();
+        ByteString membership = ByteString.EMPTY;
         while (chunks.hasNext()) {
-            chunks.next().getBytes().writeTo(joined);
+            PullStateChunk chunk = chunks.next();
+            chunk.getBytes().writeTo(joined);
+            membership = membership.isEmpty() ? chunk.getMembership() : membership;
             if (joined.size() > COPY_BYTES_MAX) {
                 throw new IOException(
                         "the snapshot from "
@@ -140,7 +143,9 @@ final class PeerClient implements StateSource, AutoCloseable {
                                 + " bytes");
             }
         }
-        return joined.toByteString().toByteArray();
+        return new Copy(
+                Bytes.ofOwned(joined.toByteString().toByteArray()),
+                Bytes.ofOwned(membership.toByteArray()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.kvasir.control.app;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -7,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.kvasir.control.console.ApiResponse;
 import io.kvasir.control.console.Console;
 import io.kvasir.control.log.ControlStateMachine;
+import io.kvasir.control.log.StateSource;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.partition.ReplicaId;
@@ -121,7 +123,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                             .asRuntimeException());
             return;
         }
-        byte[] copy = stateMachine.copy();
+        StateSource.Copy copy = stateMachine.copy(log::membershipAt);
         ServerCallStreamObserver<PullStateChunk> stream =
                 (ServerCallStreamObserver<PullStateChunk>) reply;
         Chunks chunks = new Chunks(copy, stream);
@@ -143,11 +145,13 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     /// A snapshot sender that respects flow control. gRPC runs the handler on one thread at a time.
     private static final class Chunks {
         private final byte[] copy;
+        private final ByteString membership;
         private final ServerCallStreamObserver<PullStateChunk> stream;
         private int sent;
 
-        Chunks(byte[] copy, ServerCallStreamObserver<PullStateChunk> stream) {
-            this.copy = copy;
+        Chunks(StateSource.Copy copy, ServerCallStreamObserver<PullStateChunk> stream) {
+            this.copy = copy.state().array();
+            this.membership = ByteString.copyFrom(copy.membership().array());
             this.stream = stream;
         }
 
@@ -157,6 +161,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                 stream.onNext(
                         PullStateChunk.newBuilder()
                                 .setBytes(UnsafeByteOperations.unsafeWrap(copy, sent, size))
+                                .setMembership(sent == 0 ? membership : ByteString.EMPTY)
                                 .build());
                 sent += size;
                 if (sent == copy.length) {

@@ -8,6 +8,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /// The state machine of the control plane's Raft group. The state is immutable, so readers need no
 /// lock and a flush can write it while entries keep being applied.
@@ -67,8 +69,12 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
     }
 
     /// The state as a checksummed snapshot, which other members fetch through `StateSource`.
-    public byte[] copy() {
-        return SnapshotFile.encode(applied);
+    ///
+    /// @param membershipAt the group's members at an index
+    public StateSource.Copy copy(LongFunction<Bytes> membershipAt) {
+        Applied now = applied;
+        Bytes membership = membershipAt.apply(now.position().index());
+        return new StateSource.Copy(Bytes.ofOwned(SnapshotFile.encode(now)), membership);
     }
 
     @Override
@@ -115,8 +121,10 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public LogPosition install(Member from, LogPosition atLeast) throws IOException {
-        Applied copy = SnapshotFile.decode(source.pull(from, atLeast));
+    public LogPosition install(Member from, LogPosition atLeast, SnapshotMembers members)
+            throws IOException {
+        StateSource.Copy pulled = source.pull(from, atLeast);
+        Applied copy = SnapshotFile.decode(pulled.state().array());
         if (copy.position().compareTo(atLeast) < 0) {
             throw new IOException(
                     from.replica()
@@ -126,6 +134,7 @@ public final class ControlStateMachine implements StateMachine, AutoCloseable {
                             + atLeast.index()
                             + " is needed");
         }
+        members.save(copy.position(), pulled.membership());
         CompletableFuture.supplyAsync(() -> write(copy), writer).join();
         applied = copy;
         onChange.run();

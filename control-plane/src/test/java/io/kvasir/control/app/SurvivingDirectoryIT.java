@@ -3,6 +3,7 @@ package io.kvasir.control.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.log.ControlStateMachine;
+import io.kvasir.control.log.StateSource;
 import io.kvasir.control.log.StoredState;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
@@ -41,7 +42,8 @@ class SurvivingDirectoryIT {
 
         Files.createDirectory(crashed);
         try (ControlStateMachine machine =
-                ControlStateMachine.open(crashed, (_, _) -> new byte[0])) {
+                ControlStateMachine.open(
+                        crashed, (_, _) -> StateSource.Copy.withoutMembership(new byte[0]))) {
             StoredLog.read(data.resolve("raft"), GroupId.CONTROL_PLANE, 0, machine::apply);
             machine.flush().join();
         }

@@ -31,7 +31,9 @@ class CommandLogTest {
 
     @BeforeEach
     void start() throws IOException {
-        stateMachine = ControlStateMachine.open(directory, (source, atLeast) -> new byte[0]);
+        stateMachine =
+                ControlStateMachine.open(
+                        directory, (_, _) -> StateSource.Copy.withoutMembership(new byte[0]));
         log = new MemoryLog(stateMachine);
         commands =
                 new CommandLog(log, stateMachine::state, Timers.SYSTEM, new SimpleMeterRegistry());

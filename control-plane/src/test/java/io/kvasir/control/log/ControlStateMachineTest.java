@@ -1,5 +1,6 @@
 package io.kvasir.control.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,10 +20,12 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotMembers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -92,18 +95,26 @@ class ControlStateMachineTest {
 
     @Test
     void installedSnapshotReplacesStateAndSurvivesRestart(@TempDir Path other) throws IOException {
-        byte[] copy;
+        StateSource.Copy copy;
+        List<String> saved = new ArrayList<>();
         try (ControlStateMachine source = open(other)) {
             source.apply(new LogPosition(1, 1), entry(1, 1, "n1"));
             source.skip(new LogPosition(4, 9));
-            copy = source.copy();
+            copy = source.copy(index -> Bytes.utf8("members at " + index));
         }
         try (ControlStateMachine machine =
                 ControlStateMachine.open(directory, (source, atLeast) -> copy)) {
-            assertThat(machine.install(OTHER, new LogPosition(4, 9)))
+            SnapshotMembers members =
+                    (_, membership) ->
+                            saved.add(
+                                    new String(membership.array(), UTF_8)
+                                            + ", state at "
+                                            + machine.durablePosition().index());
+            assertThat(machine.install(OTHER, new LogPosition(4, 9), members))
                     .isEqualTo(new LogPosition(4, 9));
+            assertThat(saved).containsExactly("members at 9, state at 0");
             assertThat(machine.state().nodes()).containsOnlyKeys(new NodeId("n1"));
-            assertThatThrownBy(() -> machine.install(OTHER, new LogPosition(4, 10)))
+            assertThatThrownBy(() -> machine.install(OTHER, new LogPosition(4, 10), members))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("at least 10");
         }

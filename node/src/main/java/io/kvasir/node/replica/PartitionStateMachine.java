@@ -27,6 +27,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
@@ -386,12 +387,14 @@ final class PartitionStateMachine implements StateMachine {
     }
 
     @Override
-    public LogPosition install(Member source, LogPosition atLeast) throws IOException {
+    public LogPosition install(Member source, LogPosition atLeast, SnapshotMembers members)
+            throws IOException {
         try (StagedSnapshot snapshot = store.stage()) {
             ReplicaImport incoming = new ReplicaImport(snapshot);
             copying = incoming;
             snapshots.pull(source.replica().node(), partition(), atLeast.index(), incoming);
             LogPosition position = incoming.finished();
+            members.save(position, incoming.membership());
             synchronized (writing) {
                 requireSuccessor(incoming.partition(), position);
                 visible = position.index();

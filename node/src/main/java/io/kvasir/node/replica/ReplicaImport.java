@@ -25,6 +25,7 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
     private final HashStream64 ofChunks = Hashing.xxh3_64().hashStream();
     private volatile @Nullable LogPosition position;
     private @Nullable PartitionId partition;
+    private Bytes membership = Bytes.EMPTY;
     private @Nullable Bytes lastKey;
     private long received;
     private volatile long bytes;
@@ -63,6 +64,11 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
         return position;
     }
 
+    /// The group's members at the snapshot's position; empty if the sender included none.
+    Bytes membership() {
+        return membership;
+    }
+
     /// The partition that the records belong to; null if they have no descriptor.
     @Nullable PartitionId partition() {
         return partition;
@@ -73,6 +79,7 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
             throw new IOException(
                     "the snapshot has a second header after " + received + " records");
         }
+        membership = Bytes.ofOwned(header.getMembership().toByteArray());
         position = new LogPosition(header.getTerm(), header.getIndex());
     }
 

@@ -1,9 +1,11 @@
 package io.kvasir.node.service;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.assignment.ReplicaPlanner;
@@ -266,7 +268,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
                             chunk -> {
                                 double share = replicas.pacer().share(Priority.HIGH);
                                 throttle.pass((long) (chunk.getSerializedSize() / share));
-                                return snapshot.send(chunk);
+                                return snapshot.send(withMembership(chunk, replica));
                             });
             ServerCallStreamObserver<ReplicaChunk> receiver = snapshot.end();
             if (receiver.isCancelled()) {
@@ -286,6 +288,18 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         } catch (RuntimeException e) {
             ExportFailures.report(replica, snapshot.end(), e);
         }
+    }
+
+    private static ReplicaChunk withMembership(ReplicaChunk chunk, Replica replica) {
+        if (!chunk.hasHeader()) {
+            return chunk;
+        }
+        Bytes membership = replica.log().membershipAt(chunk.getHeader().getIndex());
+        return chunk.toBuilder()
+                .setHeader(
+                        chunk.getHeader().toBuilder()
+                                .setMembership(ByteString.copyFrom(membership.array())))
+                .build();
     }
 
     /// @return false if the receiver is gone or stalled

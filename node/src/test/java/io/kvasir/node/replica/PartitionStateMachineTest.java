@@ -187,12 +187,14 @@ class PartitionStateMachineTest {
 
             for (PartitionStateMachine each : List.of(foreign, lagging)) {
                 source.set(each);
-                assertThatThrownBy(() -> machine.install(PEERS.getFirst(), LogPosition.NONE))
+                assertThatThrownBy(() ->
+                                machine.install(PEERS.getFirst(), LogPosition.NONE, (_, _) -> {}))
                         .hasMessageContaining("invariant snapshot-order");
                 assertThat(machine.durablePosition().index()).isEqualTo(2);
             }
             lagging.skip(new LogPosition(2, 2));
-            assertThat(machine.install(PEERS.getFirst(), LogPosition.NONE).index()).isEqualTo(2);
+            assertThat(machine.install(PEERS.getFirst(), LogPosition.NONE, (_, _) -> {}).index())
+                    .isEqualTo(2);
         }
     }
 

@@ -16,6 +16,7 @@ import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.service.MemberAddresses;
 import io.kvasir.control.service.TlsReports;
 import io.kvasir.control.state.ClusterState;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.v1.TlsStatus;
 import io.kvasir.replication.GroupId;
@@ -164,7 +165,7 @@ public final class SimulatedControlPlanes {
                     if (!nodes.cluster.canReach(name, sender)) {
                         throw new IOException(sender + " is out of reach");
                     }
-                    return Objects.requireNonNull(machines.get(sender)).copy();
+                    return Objects.requireNonNull(machines.get(sender)).copy(_ -> Bytes.EMPTY);
                 };
         try {
             return new ControlStateMachine(

@@ -19,6 +19,8 @@ public enum PrivateMember {
     REPLICA_LOG("org.apache.ratis.server.impl.ServerState", "log"),
     /// The directory, with the records of the term, vote and members.
     REPLICA_STORAGE("org.apache.ratis.server.impl.ServerState", "raftStorage"),
+    /// The configurations, of which the last decides the quorums.
+    REPLICA_CONFIGURATIONS("org.apache.ratis.server.impl.ServerState", "configurationManager"),
     /// The updater that applies committed entries.
     REPLICA_UPDATER("org.apache.ratis.server.impl.ServerState", "stateMachineUpdater"),
     /// The role (leader, follower or candidate) and its thread.

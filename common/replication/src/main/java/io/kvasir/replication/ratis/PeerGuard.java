@@ -12,7 +12,6 @@ import io.kvasir.replication.ratis.transport.GroupGate;
 import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import io.kvasir.replication.ratis.transport.ReportingCall;
-import io.kvasir.replication.ratis.transport.SnapshotNotifications;
 import io.kvasir.replication.ratis.transport.VoteService;
 import java.util.EnumSet;
 import java.util.concurrent.Executor;
@@ -63,7 +62,6 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final AppendService appends;
     private final TermService terms;
     private final VoteService votes;
-    private final SnapshotNotifications notifications;
     private final LocalDisk disk;
 
     /// @param logs the groups that have been opened completely. Ratis accepts calls before it has
@@ -93,7 +91,6 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.appends = new AppendService(this::arrived, gate, server);
         this.terms = new TermService(this::isAdmitted, server, promises);
         this.votes = new VoteService(server, promises::await, calls);
-        this.notifications = new SnapshotNotifications(server);
         this.disk = config.disk();
     }
 
@@ -291,9 +288,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                 return message;
             }
             RatisLog log = log(notification.getServerRequest());
-            return (Q)
-                    notifications.admitted(
-                            log == null ? notification : log.adapter().continuing(notification));
+            return log == null ? message : (Q) log.adapter().notified(notification);
         }
 
         private void exclusively(Runnable next) {

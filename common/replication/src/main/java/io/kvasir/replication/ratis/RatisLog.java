@@ -77,6 +77,7 @@ final class RatisLog implements ReplicatedLog {
     private final ApplyBacklog backlog;
     private final Watchdog watchdog;
     private final Fitness fitness;
+    private final AppliedMembers applied;
     private final StateMachineAdapter adapter;
     private final ReplicaView view;
     private final GroupCommands commands;
@@ -87,7 +88,12 @@ final class RatisLog implements ReplicatedLog {
     /// Confined to the marker thread.
     private long marked;
 
-    RatisLog(GroupId group, StateMachine state, Tombstone inherited, ServerContext context) {
+    RatisLog(
+            GroupId group,
+            StateMachine state,
+            List<Member> initialMembers,
+            Tombstone inherited,
+            ServerContext context) {
         RatisConfig config = context.config();
         this.group = group;
         this.inherited = inherited;
@@ -129,6 +135,9 @@ final class RatisLog implements ReplicatedLog {
         this.watchdog = new Watchdog(timeoutNanos);
         this.fitness = new Fitness(group, context, followers);
         this.commands = new GroupCommands(raftGroup, context);
+        this.applied =
+                new AppliedMembers(
+                        new ConfigurationFile(context.files().log(group)), initialMembers);
         this.adapter =
                 new StateMachineAdapter(
                         group,
@@ -140,7 +149,7 @@ final class RatisLog implements ReplicatedLog {
                         commitIndex,
                         flush,
                         context.installer(),
-                        new ConfigurationFile(context.files().log(group)),
+                        applied,
                         new Events(),
                         context.fatal(),
                         context.metrics());
@@ -259,6 +268,11 @@ final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public Bytes membershipAt(long index) {
+        return applied.encodedAt(index);
+    }
+
+    @Override
     public LogPosition lastPosition() {
         return LogTail.last(running(), adapter.applied());
     }
@@ -283,6 +297,9 @@ final class RatisLog implements ReplicatedLog {
         }
         if (removesFormerLeaderEarly(members)) {
             return notDone("the former leader does not know the outcome of its entries yet");
+        }
+        if (running.getInfo().isLeader() && !followers.haveQuorumIn(members, running)) {
+            return notDone("too few of the remaining members have confirmed an entry");
         }
         return commands.changeMembers(running, List.copyOf(members));
     }
@@ -501,6 +518,7 @@ final class RatisLog implements ReplicatedLog {
                     opened,
                     () -> raiseCommitIndex(opened),
                     inherited,
+                    applied.open(opened, adapter.applied()),
                     backlog::delay);
             SharedUpdater.install(opened, adapter, context.appliers());
             SharedThreads.runBy(context.responding(), opened);

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis;
 
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
@@ -13,6 +14,7 @@ import io.kvasir.replication.internals.PrivateMember;
 import io.kvasir.replication.log.BatchingExecutor;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.log.TurnQueue;
+import io.kvasir.replication.probe.Probe;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.read.Promises;
 import io.kvasir.replication.ratis.read.TermClient;
@@ -219,6 +221,7 @@ public final class RatisReplicationServer implements ReplicationServer {
     private void finishRemovals() {
         for (GroupId group : files.stored()) {
             if (isBeingRemoved(group)) {
+                Probe.REMOVAL_INTERRUPTED.reached();
                 files.deleteLog(group);
                 files.deleteEntry(group);
             }
@@ -347,11 +350,13 @@ public final class RatisReplicationServer implements ReplicationServer {
                 && !(entry.phase() == Phase.FORMING && files.resetIfUnformatted(group))) {
             throw new LogCorruptedException(group, "the record of its term and vote is damaged");
         }
-        long durable = stateMachine.durablePosition().index();
+        LogPosition state = stateMachine.durablePosition();
+        long durable = state.index();
         LogScan scan =
                 new LogScan(group, RatisSettings.logEntryBytes(context.config()), writer::isFresh);
         long last = scan.lastIndex(files.log(group), durable, files.marked(group));
         if (entry.phase() == Phase.INSTALLING) {
+            Probe.INSTALLATION_INTERRUPTED.reached();
             // The state may be the snapshot's, whose members need not be the initial ones.
             List<Member> initial = durable > entry.base() ? List.of() : entry.formedWith();
             entry = new Entry(initial, Math.max(durable, files.marked(group)), Phase.WHOLE);
@@ -365,6 +370,10 @@ public final class RatisReplicationServer implements ReplicationServer {
                             + last
                             + ", but it once held committed entries up to "
                             + known);
+        }
+        if (durable > 0 && known == durable && durable == entry.base()) {
+            // Nothing has been committed here since a snapshot.
+            last = scan.discardIfReplaced(files.log(group), state, last);
         }
         StoredMembers.restore(group, files.log(group), entry, scan, durable, last);
         scan.cutTornEnd();
@@ -404,7 +413,9 @@ public final class RatisReplicationServer implements ReplicationServer {
     private RatisLog add(
             GroupId group, List<Member> members, StateMachine stateMachine, boolean format) {
         RaftGroupId id = RatisNames.group(group);
-        RatisLog log = new RatisLog(group, stateMachine, files.tombstone(group), context);
+        Tombstone inherited =
+                Safeguard.REPLICA_TOMBSTONE.isOff() ? Tombstone.NONE : files.tombstone(group);
+        RatisLog log = new RatisLog(group, stateMachine, members, inherited, context);
         opening.put(id, log);
         try {
             manage(

@@ -10,13 +10,13 @@ import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
+import io.kvasir.replication.probe.Probe;
 import io.kvasir.replication.ratis.convert.EntryBytes;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.CommitIndex;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
 import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
-import io.kvasir.replication.ratis.storage.ConfigurationFile;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
@@ -25,16 +25,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.SharedUpdater;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -90,7 +91,7 @@ final class StateMachineAdapter extends BaseStateMachine
     private final CommitIndex commitIndex;
     private final FlushSchedule flush;
     private final SnapshotInstaller installer;
-    private final ConfigurationFile members;
+    private final AppliedMembers members;
     private final Listener listener;
     private final FatalHandler fatal;
     private final ReplicationMetrics metrics;
@@ -113,8 +114,8 @@ final class StateMachineAdapter extends BaseStateMachine
     /// Its last progress, because the state machine reports none once the transfer has ended.
     private volatile SnapshotProgress copied = SnapshotProgress.WAITING;
 
-    /// The configuration of the last snapshot notification.
-    private volatile LogEntryProto notified = LogEntryProto.getDefaultInstance();
+    /// The sender of the last snapshot notification; null if its address is unknown.
+    private volatile @Nullable Member notifier;
 
     private volatile boolean paused;
     private volatile boolean closing;
@@ -138,7 +139,7 @@ final class StateMachineAdapter extends BaseStateMachine
             CommitIndex commitIndex,
             FlushSchedule flush,
             SnapshotInstaller installer,
-            ConfigurationFile members,
+            AppliedMembers members,
             Listener listener,
             FatalHandler fatal,
             ReplicationMetrics metrics) {
@@ -193,10 +194,6 @@ final class StateMachineAdapter extends BaseStateMachine
             throws IOException {
         super.initialize(server, id, storage);
         RaftServer.Division own = server.getDivision(id);
-        long loaded = own.getRaftConf().getLogEntryIndex();
-        if (members.read().filter(saved -> saved.getIndex() > loaded).isPresent()) {
-            throw new IOException(group + ": Ratis could not read the record of its members");
-        }
         division = own;
         listener.opened(own);
     }
@@ -350,15 +347,11 @@ final class StateMachineAdapter extends BaseStateMachine
         if (first.getIndex() <= 0) {
             return CompletableFuture.completedFuture(null);
         }
-        RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
-        if (leader.getId().isEmpty()) {
+        Member source = notifier;
+        if (source == null) {
             return CompletableFuture.failedFuture(
                     new IOException("the leader to pull a snapshot from is not known yet"));
         }
-        Member source =
-                new Member(
-                        RatisNames.replica(RaftPeerId.valueOf(leader.getId())),
-                        leader.getAddress());
         copied = SnapshotProgress.WAITING;
         installation = first;
         return installer
@@ -383,9 +376,33 @@ final class StateMachineAdapter extends BaseStateMachine
         return copied;
     }
 
+    /// Takes what Kvasir needs from a snapshot notification, and returns the rest for Ratis. The
+    /// leader's configuration stays out of it: the replica's members are those of its own state and
+    /// log, and a leader's may be uncommitted or, after a delay in the network, outdated.
+    InstallSnapshotRequestProto notified(InstallSnapshotRequestProto notification) {
+        RaftServer.Division own = division;
+        if (own == null || notification.getLeaderTerm() < own.getInfo().getCurrentTerm()) {
+            return notification.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+        }
+        LogEntryProto configuration = notification.getLastRaftConfigurationLogEntryProto();
+        RaftPeerId sender = RaftPeerId.valueOf(notification.getServerRequest().getRequestorId());
+        if (configuration.hasConfigurationEntry()) {
+            RaftPeer peer = LogProtoUtils.toRaftConfiguration(configuration).getPeer(sender);
+            notifier =
+                    peer == null ? null : new Member(RatisNames.replica(sender), peer.getAddress());
+            try {
+                members.notified(notification.getLeaderTerm(), configuration);
+            } catch (RuntimeException e) {
+                fail("saving its members", e);
+            }
+        }
+        return continuing(
+                notification.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
+    }
+
     /// Reconciles a notification with the running installation. Its transfer is cancelled if the
     /// leader no longer has the entries after it.
-    InstallSnapshotRequestProto continuing(InstallSnapshotRequestProto notification) {
+    private InstallSnapshotRequestProto continuing(InstallSnapshotRequestProto notification) {
         TermIndex running = installation;
         long first = notification.getNotification().getFirstAvailableTermIndex().getIndex();
         state.cancelInstallBefore(first - 1);
@@ -393,6 +410,7 @@ final class StateMachineAdapter extends BaseStateMachine
             return notification;
         }
         // Ratis would fail the notifications of a new leader whose log is longer.
+        Probe.INSTALLATION_TAKEN_OVER.reached();
         var continued = notification.toBuilder();
         continued.getNotificationBuilder().setFirstAvailableTermIndex(running.toProto());
         return continued.build();
@@ -425,11 +443,14 @@ final class StateMachineAdapter extends BaseStateMachine
     private LogPosition copy(Member source, LogPosition atLeast) throws IOException {
 
         try {
-            LogPosition installed = state.install(currentLeader().orElse(source), atLeast);
+            LogPosition installed =
+                    state.install(currentLeader().orElse(source), atLeast, members::arrived);
+            members.installed(installed);
             copied = new SnapshotProgress(installed.index(), Long.MAX_VALUE);
             return installed;
         } catch (IOException e) {
             copied = SnapshotProgress.WAITING;
+            members.notInstalled();
             listener.notInstalled();
             throw e;
         }
@@ -437,12 +458,15 @@ final class StateMachineAdapter extends BaseStateMachine
 
     /// An installation may be queued for hours, after which its notifier may lag or be gone.
     private Optional<Member> currentLeader() {
-        return Optional.ofNullable(division)
-                .flatMap(own ->
-                        Optional.ofNullable(own.getInfo().getLeaderId())
-                                .filter(leader -> !leader.equals(own.getId()))
-                                .map(leader -> own.getRaftConf().getPeer(leader)))
-                .map(peer -> new Member(RatisNames.replica(peer.getId()), peer.getAddress()));
+        Optional<Member> known =
+                Optional.ofNullable(division)
+                        .flatMap(own ->
+                                Optional.ofNullable(own.getInfo().getLeaderId())
+                                        .filter(leader -> !leader.equals(own.getId()))
+                                        .map(leader -> own.getRaftConf().getPeer(leader)))
+                        .map(peer ->
+                                new Member(RatisNames.replica(peer.getId()), peer.getAddress()));
+        return known.or(() -> Optional.ofNullable(notifier));
     }
 
     @Override
@@ -454,6 +478,7 @@ final class StateMachineAdapter extends BaseStateMachine
     public void pause() {
         // Ratis has taken the snapshot, and may begin the next before `reinitialize`.
         installation = null;
+        members.resumed();
         paused = true;
     }
 
@@ -470,6 +495,9 @@ final class StateMachineAdapter extends BaseStateMachine
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
+        if (!applies || replaced || failed) {
+            return;
+        }
         configurationTerm = term;
         LogEntryProto entry =
                 LogEntryProto.newBuilder()
@@ -477,14 +505,8 @@ final class StateMachineAdapter extends BaseStateMachine
                         .setIndex(index)
                         .setConfigurationEntry(configuration)
                         .build();
-        // The configuration of a snapshot notification has no term.
-        if (term == 0) {
-            notified = entry;
-        }
-        // During an installation, Ratis may still apply an older one from the log.
-        boolean outdated = (installation != null || replaced) && index < notified.getIndex();
         try {
-            members.save(outdated ? notified : entry);
+            members.applying(entry, flush.durableIndex());
         } catch (RuntimeException e) {
             fail("saving its members", e);
         }

@@ -40,11 +40,12 @@ public final class StoredMembers {
         return owners.contains(self.node()) ? Optional.empty() : owners.stream().findFirst();
     }
 
-    /// The last committed configuration that Ratis saved; empty if there is no readable one.
+    /// The last committed configuration that was saved; empty if there is no readable one.
     static List<Member> committed(GroupFiles files, GroupId group) {
         try {
             return new ConfigurationFile(files.log(group))
                             .read()
+                            .map(content -> content.entries().getLast())
                             .orElse(LogEntryProto.getDefaultInstance())
                             .getConfigurationEntry()
                             .getPeersList()
@@ -74,21 +75,22 @@ public final class StoredMembers {
             long durable,
             long last) {
         ConfigurationFile file = new ConfigurationFile(log);
-        if (durable == 0 || file.read().isPresent()) {
+        if (file.read().isPresent()) {
             return;
         }
         // A log that ends before the state is older than a snapshot.
-        List<LogEntryProto> logged = last < durable ? List.of() : scan.configurations(log);
+        List<LogEntryProto> logged =
+                durable == 0 || last < durable ? List.of() : scan.configurations(log);
         List<LogEntryProto> applied =
                 logged.stream().filter(each -> each.getIndex() <= durable).toList();
         // The first entry of a new group is a configuration. A fresh snapshot can look the same,
         // but leaves no initial members.
         boolean isNew = durable <= entry.base() && (last < 0 || !logged.isEmpty());
-        if (!applied.isEmpty()) {
-            file.save(applied.getLast());
-        } else if (!isNew) {
+        if (applied.isEmpty() && !isNew && durable > 0) {
             throw new LogCorruptedException(group, "the record of its members is damaged");
         }
+        // Ratis must not read a corrupt file either: it would keep the addresses in it.
+        file.write(applied.isEmpty() ? List.of() : List.of(applied.getLast()));
     }
 
     /// Empty for a replica that joined later, or has installed a snapshot.

@@ -11,6 +11,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicationMetrics;
+import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ class FlushScheduleTest {
         }
 
         @Override
-        public LogPosition install(Member source, LogPosition atLeast) {
+        public LogPosition install(Member source, LogPosition atLeast, SnapshotMembers members) {
             throw new AssertionError();
         }
 

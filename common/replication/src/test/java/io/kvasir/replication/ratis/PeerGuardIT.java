@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.Member;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.transport.AppendService;
 import io.kvasir.replication.ratis.transport.CoalescedHeartbeats;
@@ -19,17 +21,12 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -139,60 +136,21 @@ final class PeerGuardIT {
     }
 
     @Test
-    void lateSnapshotNotificationsLeaveTheMembersAlone() {
+    void snapshotNotificationsLeaveTheMembersAlone() {
         try (TestCluster cluster = TestCluster.of(1, root)) {
             TestCluster.Node node = cluster.leader();
-            long term = node.log.leadership().term();
+            Member other = new Member(ReplicaId.parse("n9.z"), node.member().raftAddress());
+            for (long term : List.of(node.log.leadership().term() - 1, 100L)) {
+                var leader = new ScriptedLeader(cluster.group, other, term);
 
-            assertThat(membersAfterNotification(cluster, node, term - 1, 50, 2))
-                    .as("from a deposed leader")
-                    .isEqualTo(1);
-            assertThat(membersAfterNotification(cluster, node, 100, 50, 3)).isEqualTo(3);
-            assertThat(membersAfterNotification(cluster, node, 100, 40, 4))
-                    .as("overtaken by a later one")
-                    .isEqualTo(3);
-            assertThat(membersAfterNotification(cluster, node, 100, 60, 4)).isEqualTo(4);
-            assertThat(membersAfterNotification(cluster, node, 101, 40, 5))
-                    .as("from a leader that lacks the uncommitted change")
-                    .isEqualTo(5);
-        }
-    }
+                leader.notify(
+                        node,
+                        0,
+                        leader.configuration(50, List.of(other, node.member()), List.of()));
 
-    /// @param index that of the configuration in the notification, which has this many members
-    private int membersAfterNotification(
-            TestCluster cluster, TestCluster.Node node, long term, long index, int members) {
-        RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
-        for (String id : List.of("n9.z", "n1.a", "n8.z", "n7.z", "n6.z").subList(0, members)) {
-            configuration.addPeers(
-                    RaftPeer.newBuilder()
-                            .setId(id)
-                            .setAddress("127.0.0.1:" + node.port)
-                            .build()
-                            .getRaftPeerProto());
+                assertThat(node.log.status().members()).containsExactly(node.member());
+            }
         }
-        InstallSnapshotRequestProto notification =
-                InstallSnapshotRequestProto.newBuilder()
-                        .setServerRequest(to(cluster, "n1.a"))
-                        .setLeaderTerm(term)
-                        .setNotification(
-                                NotificationProto.newBuilder()
-                                        .setFirstAvailableTermIndex(
-                                                TermIndexProto.getDefaultInstance()))
-                        .setLastRaftConfigurationLogEntryProto(
-                                LogEntryProto.newBuilder()
-                                        .setIndex(index)
-                                        .setConfigurationEntry(configuration))
-                        .build();
-        BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
-        withChannel(
-                node,
-                channel -> {
-                    RaftServerProtocolServiceGrpc.newStub(channel)
-                            .installSnapshot(into(responses))
-                            .onNext(notification);
-                    assertThat(next(responses)).isInstanceOf(InstallSnapshotReplyProto.class);
-                });
-        return node.log.status().members().size();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /// A state machine that records all applied entries, and separately those that would survive a
 /// crash. It throws if the state machine contract is violated.
@@ -51,6 +53,9 @@ final class RecordingStateMachine implements StateMachine {
     final AtomicInteger flushes = new AtomicInteger();
     final AtomicInteger installFailures = new AtomicInteger();
     volatile boolean failsOnApply;
+
+    /// The source of the membership in the snapshots that this replica sends.
+    volatile LongFunction<Bytes> membershipAt = _ -> Bytes.EMPTY;
 
     /// If set, applying fails only once this latch opens.
     volatile CountDownLatch failureGate;
@@ -154,7 +159,8 @@ final class RecordingStateMachine implements StateMachine {
     }
 
     @Override
-    public LogPosition install(Member source, LogPosition atLeast) throws IOException {
+    public LogPosition install(Member source, LogPosition atLeast, SnapshotMembers members)
+            throws IOException {
         if (installFailures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             throw new IOException("told to fail");
         }
@@ -168,11 +174,13 @@ final class RecordingStateMachine implements StateMachine {
             all = other.applied();
             at = other.applied;
         }
+        Bytes membership = other.membershipAt.apply(at.index());
         copyIndex = at.index();
         waitForGate();
         if (at.index() < atLeast.index()) {
             throw new IOException(at + " is less than " + atLeast);
         }
+        members.save(at, membership);
         synchronized (this) {
             entries.clear();
             entries.addAll(all);

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,13 +75,13 @@ final class StoredMembersIT {
 
     /// A leader keeps notifying a replica whose disk is too full for a snapshot.
     @Test
-    void notificationOfUnchangedMembersNeedsNoWrite() throws IOException {
-        LogEntryProto saved = LogEntryProto.parseFrom(Files.readAllBytes(file));
+    void notificationNeedsNoWrite() throws IOException {
+        var leader =
+                new ScriptedLeader(
+                        cluster.group, founder.member(), founder.log.leadership().term());
         blockWrites();
 
-        ((RatisLog) founder.log)
-                .adapter()
-                .notifyConfigurationChanged(0, saved.getIndex(), saved.getConfigurationEntry());
+        leader.notify(founder, 0, leader.configuration(100, cluster.members(), List.of()));
 
         assertThat(cluster.fatal).isEmpty();
     }
@@ -137,19 +136,6 @@ final class StoredMembersIT {
 
         assertThat(StoredMembers.initial(files, cluster.group)).isEmpty();
         cluster.write("two");
-    }
-
-    @Test
-    void keepsTheMembersOfASnapshotWhileOlderEntriesAreApplied() throws Exception {
-        StateMachineAdapter adapter = ((RatisLog) founder.log).adapter();
-        LogEntryProto old = LogEntryProto.parseFrom(Files.readAllBytes(file));
-        adapter.notifyConfigurationChanged(0, 100, old.getConfigurationEntry());
-        adapter.install(founder.member(), LogPosition.NONE);
-
-        adapter.notifyConfigurationChanged(
-                old.getTerm(), old.getIndex(), old.getConfigurationEntry());
-
-        assertThat(LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex()).isEqualTo(100);
     }
 
     /// Such an error may pass, as a lack of file descriptors does.

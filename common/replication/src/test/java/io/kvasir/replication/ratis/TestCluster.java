@@ -99,7 +99,7 @@ final class TestCluster implements AutoCloseable {
 
         void create(List<Member> members, RecordingStateMachine.Disk disk) {
             state = new RecordingStateMachine(disk, TestCluster.this::state);
-            log = server.create(group, members, state);
+            run(server.create(group, members, state));
         }
 
         void remove() {
@@ -111,7 +111,7 @@ final class TestCluster implements AutoCloseable {
             state =
                     new RecordingStateMachine(
                             new RecordingStateMachine.Disk(), TestCluster.this::state);
-            log = server.rejoin(group, committed, state);
+            run(server.rejoin(group, committed, state));
         }
 
         /// Creates another group with only this server, which is its leader on return.
@@ -132,7 +132,12 @@ final class TestCluster implements AutoCloseable {
         void reopen(CountDownLatch installGate) {
             state = new RecordingStateMachine(state.disk(), TestCluster.this::state);
             state.installGate = installGate;
-            log = server.open(group, state);
+            run(server.open(group, state));
+        }
+
+        private void run(ReplicatedLog started) {
+            log = started;
+            state.membershipAt = started::membershipAt;
         }
 
         void stop() {

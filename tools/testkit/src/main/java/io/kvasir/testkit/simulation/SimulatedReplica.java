@@ -320,7 +320,8 @@ final class SimulatedReplica implements ReplicatedLog {
                         return;
                     }
                     try {
-                        LogPosition copy = stateMachine.install(source, requested.atLeast());
+                        LogPosition copy =
+                                stateMachine.install(source, requested.atLeast(), (_, _) -> {});
                         installed(peer.get(), copy, requested.atLeast());
                     } catch (IOException e) {
                         simulation.trace(this + " install failed: " + e.getMessage());

@@ -5,6 +5,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.Outcome;
+import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +100,8 @@ final class JournalMachine implements StateMachine {
     }
 
     @Override
-    public LogPosition install(Member source, LogPosition atLeast) throws IOException {
+    public LogPosition install(Member source, LogPosition atLeast, SnapshotMembers members)
+            throws IOException {
         String from = source.replica().node().value();
         JournalMachine peer = machines.get(from);
         if (peer == null || !cluster.canReach(from, server.node())) {

@@ -4,8 +4,8 @@ import io.kvasir.replication.internals.PrivateMember;
 import io.kvasir.replication.log.LogWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.raftlog.segmented.SharedLog;
@@ -32,6 +32,7 @@ public final class SharedLogs {
             RaftServer.Division replica,
             Runnable flushed,
             Tombstone tombstone,
+            Configurations configurations,
             Backpressure backpressure)
             throws IOException {
         RaftServerImpl server = (RaftServerImpl) replica;
@@ -47,8 +48,8 @@ public final class SharedLogs {
         PrivateMember.REPLICA_STORAGE.set(server.getState(), storage);
         PrivateMember.REPLICA_LOG.set(
                 server.getState(),
-                MemoizedSupplier.valueOf(
-                        () -> open(server, writer, flushed, tombstone, backpressure)));
+                MemoizedSupplier.valueOf(() ->
+                        open(server, writer, flushed, tombstone, configurations, backpressure)));
     }
 
     private static RaftLog open(
@@ -56,6 +57,7 @@ public final class SharedLogs {
             LogWriter writer,
             Runnable flushed,
             Tombstone tombstone,
+            Configurations configurations,
             Backpressure backpressure) {
         SegmentedRaftLog segments =
                 SegmentedRaftLog.newBuilder()
@@ -68,13 +70,15 @@ public final class SharedLogs {
                         .setSnapshotIndexSupplier(() -> snapshotIndex(server))
                         .setProperties(server.getRaftServer().getProperties())
                         .build();
-        SharedLog log = new SharedLog(segments, server, flushed, writer, tombstone, backpressure);
+        SharedLog log =
+                new SharedLog(
+                        segments, server, flushed, writer, tombstone, configurations, backpressure);
         try {
             log.open(
                     log.getSnapshotIndex(),
                     entry -> {
                         if (entry.hasConfigurationEntry()) {
-                            server.getState().setRaftConf(LogProtoUtils.toRaftConfiguration(entry));
+                            configurations.appended(List.of(entry), entry.getIndex() + 1);
                         }
                     });
         } catch (IOException e) {

@@ -36,8 +36,7 @@ public final class DurableStorage extends RaftStorageImpl {
         return vote;
     }
 
-    /// Does nothing. Ratis passes the configuration to the state machine next, which saves it and
-    /// can act on a failure.
+    /// Does nothing. Kvasir saves the members itself, and can act on a failure.
     @Override
     public void writeRaftConfiguration(LogEntryProto configuration) {}
 

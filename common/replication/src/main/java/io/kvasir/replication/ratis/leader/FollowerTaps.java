@@ -1,9 +1,12 @@
 package io.kvasir.replication.ratis.leader;
 
+import io.kvasir.replication.Member;
 import io.kvasir.replication.progress.LogHolds;
+import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.LogConnections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -151,6 +154,18 @@ public final class FollowerTaps {
                     return its != null && its.carriesQuorum(nowNanos) ? 1 : 0;
                 };
         return Quorum.reached(leader.getRaftConf(), leader.getId(), peer -> of(peer, carries)) > 0;
+    }
+
+    /// Whether a majority of the members that a change would leave can vote. An empty replica of a
+    /// split's child cannot, so a change that needs it could neither commit nor be undone by an
+    /// election. A new member counts, because it catches up before the change enters the log.
+    public boolean haveQuorumIn(List<Member> members, RaftServer.Division leader) {
+        ToLongFunction<RaftPeerId> matchIndex =
+                peer ->
+                        leader.getRaftConf().getPeer(peer) == null
+                                ? 0
+                                : of(peer, FollowerTap::matchIndex);
+        return Quorum.majority(RatisNames.peers(members), leader.getId(), matchIndex) >= 0;
     }
 
     /// Whether a new member has recently received snapshot data, or gained on the leader.

@@ -2,7 +2,9 @@ package io.kvasir.replication.ratis.storage;
 
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
+import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.disk.DurableFiles;
+import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -99,23 +101,49 @@ public final class LogScan {
 
     /// The log's configuration entries, in order. Slow, because it decodes all entries.
     public List<LogEntryProto> configurations(Path logDirectory) {
-        List<LogEntryProto> found = new ArrayList<>();
-        for (Segment segment : segments(logDirectory.resolve("current"))) {
-            try {
-                entries(Files.readAllBytes(segment.path())).stream()
-                        .filter(LogEntryProto::hasConfigurationEntry)
-                        .forEach(found::add);
-            } catch (IOException e) {
-                throw new LogCorruptedException(group, segment.path() + " cannot be read: " + e);
-            }
+        return segments(logDirectory.resolve("current")).stream()
+                .flatMap(segment -> entries(segment).stream())
+                .filter(LogEntryProto::hasConfigurationEntry)
+                .toList();
+    }
+
+    /// Deletes a log that a snapshot has replaced: one that ends before the snapshot, or has
+    /// another entry at its index. A crash has then come between the installation and its cleanup.
+    ///
+    /// @param last the log's last index
+    /// @return the log's last index afterwards
+    public long discardIfReplaced(Path logDirectory, LogPosition snapshot, long last) {
+        List<Segment> segments = segments(logDirectory.resolve("current"));
+        if (last >= snapshot.index() && !contradicts(segments, snapshot)) {
+            return last;
         }
-        return found;
+        // The newest first, so that the rest of an interrupted deletion is recognized too.
+        segments.reversed().forEach(this::delete);
+        return -1;
+    }
+
+    private boolean contradicts(List<Segment> segments, LogPosition snapshot) {
+        return segments.reversed().stream()
+                .filter(segment -> segment.first() <= snapshot.index())
+                .limit(1)
+                .flatMap(segment -> entries(segment).stream())
+                .anyMatch(entry ->
+                        entry.getIndex() == snapshot.index() && entry.getTerm() != snapshot.term());
+    }
+
+    private List<LogEntryProto> entries(Segment segment) {
+        try {
+            return entries(Files.readAllBytes(segment.path()));
+        } catch (IOException e) {
+            throw new LogCorruptedException(group, segment.path() + " cannot be read: " + e);
+        }
     }
 
     /// Truncates everything after the last valid entry, because Ratis would not open the log. Call
     /// only once the log is known to be complete, so that a corrupt log stays untouched.
     public void cutTornEnd() {
         torn.forEach((file, whole) -> {
+            Probe.LOG_TORN.reached();
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 channel.truncate(whole);
             } catch (IOException e) {

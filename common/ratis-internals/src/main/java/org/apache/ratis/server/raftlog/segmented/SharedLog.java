@@ -1,8 +1,10 @@
 package org.apache.ratis.server.raftlog.segmented;
 
 import io.kvasir.model.Invariant;
+import io.kvasir.model.Safeguard;
 import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.log.LogWriter;
+import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,9 +16,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Configurations;
 import org.apache.ratis.server.metrics.RaftLogMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -33,6 +37,8 @@ import org.apache.ratis.util.IOUtils;
 ///
 /// A replica uses only a term and vote that are durable, also after a failed write or a restart.
 ///
+/// The replica's [Configurations] follow every change of the log.
+///
 /// A replica that was removed from this disk before starts in the term of its [Tombstone].
 public final class SharedLog implements RaftLog {
     /// A source of delays for a follower's acknowledgements.
@@ -46,6 +52,8 @@ public final class SharedLog implements RaftLog {
     private final SharedLogWorker worker;
     private final RaftServer.Division server;
     private final Tombstone tombstone;
+    private final Configurations configurations;
+    private final Runnable indexFlushed;
 
     /// Set before the last entry is read for the next tombstone.
     private volatile boolean closing;
@@ -60,10 +68,13 @@ public final class SharedLog implements RaftLog {
             Runnable indexFlushed,
             LogWriter writer,
             Tombstone tombstone,
+            Configurations configurations,
             Backpressure backpressure) {
         this.log = log;
         this.backpressure = backpressure;
         this.tombstone = tombstone;
+        this.configurations = configurations;
+        this.indexFlushed = indexFlushed;
         this.worker = SharedLogWorker.install(log, server, indexFlushed, writer);
         this.server = server;
     }
@@ -96,19 +107,64 @@ public final class SharedLog implements RaftLog {
 
     @Override
     public List<CompletableFuture<Long>> append(List<LogEntryProto> entries) {
+        Probe.APPEND_ADMITTED.reached();
         List<CompletableFuture<Long>> appended = log.append(entries);
+        if (!entries.isEmpty() && !closing) {
+            configurations.appended(entries, log.getNextIndex());
+        }
         if (closing) {
             return List.of(CompletableFuture.failedFuture(new IOException(log + " is closed")));
         }
         boolean allDuplicates = appended.isEmpty() && !entries.isEmpty();
+        if (allDuplicates) {
+            Probe.APPEND_REPEATED.reached();
+        }
         // Do not trust the flush index: with a truncation pending it refers to the old entries.
-        List<CompletableFuture<Long>> durable = allDuplicates ? List.of(worker.flush()) : appended;
+        List<CompletableFuture<Long>> durable =
+                allDuplicates && !Safeguard.REPEATED_APPEND_SYNC.isOff()
+                        ? List.of(worker.flush())
+                        : appended;
         return entries.isEmpty()
                 ? durable
                 : backpressure
                         .delay(this)
                         .map(delay -> Stream.concat(durable.stream(), Stream.of(delay)).toList())
                         .orElse(durable);
+    }
+
+    /// Appends a leader's configuration, which takes effect at once.
+    @Override
+    public long append(long term, RaftConfiguration proposed) {
+        TermIndex last = log.getLastEntryTermIndex();
+        boolean beginsTerm = last == null || last.getTerm() < term;
+        RaftConfiguration configuration =
+                beginsTerm ? configurations.repeatedAt(proposed.getLogEntryIndex()) : proposed;
+        if (beginsTerm && !configuration.getPreviousPeers().isEmpty()) {
+            Probe.ELECTED_DURING_CHANGE.reached();
+        }
+        long index = log.append(term, configuration);
+        Probe.CONFIGURATION_APPENDED.reached();
+        configurations.appended(
+                List.of(LogProtoUtils.toLogEntryProto(configuration, term, index)), index + 1);
+        // The entry may have been synced already, and judged by the previous quorum. If the leader
+        // is now the only member, no response will prompt another look.
+        indexFlushed.run();
+        return index;
+    }
+
+    /// Discards a log that contradicts the snapshot. Ratis would keep the segments that reach
+    /// beyond it, and could later send their uncommitted entries to a follower as committed ones.
+    @Override
+    public CompletableFuture<Long> onSnapshotInstalled(long index) {
+        try (AutoCloseableLock _ = log.writeLock()) {
+            TermIndex own = log.getTermIndex(index);
+            if (own != null && !own.equals(server.getStateMachine().getLastAppliedTermIndex())) {
+                Probe.SNAPSHOT_CONTRADICTS_LOG.reached();
+                worker.discard(() -> log.truncate(log.getStartIndex()));
+                configurations.truncated(index);
+            }
+            return log.onSnapshotInstalled(index);
+        }
     }
 
     /// Blocks until the segment files have the names that the log gives them now.
@@ -145,6 +201,7 @@ public final class SharedLog implements RaftLog {
             DurableFiles.syncDirectory(directory.resolve("../.."));
         }
         if (metadata.getTerm() < tombstone.term()) {
+            Probe.TERM_FROM_TOMBSTONE.reached();
             metadata = RaftStorageMetadata.valueOf(tombstone.term(), server.getId());
             persistMetadata(metadata);
         }
@@ -185,11 +242,6 @@ public final class SharedLog implements RaftLog {
     @Override
     public long append(long term, TransactionContext transaction) throws StateMachineException {
         return log.append(term, transaction);
-    }
-
-    @Override
-    public long append(long term, RaftConfiguration configuration) {
-        return log.append(term, configuration);
     }
 
     @Override
@@ -282,11 +334,6 @@ public final class SharedLog implements RaftLog {
     @Override
     public void updateSnapshotIndex(long newSnapshotIndex) {
         log.updateSnapshotIndex(newSnapshotIndex);
-    }
-
-    @Override
-    public CompletableFuture<Long> onSnapshotInstalled(long lastSnapshotIndex) {
-        return log.onSnapshotInstalled(lastSnapshotIndex);
     }
 
     @Override

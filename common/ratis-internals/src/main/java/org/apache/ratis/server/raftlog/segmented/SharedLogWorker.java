@@ -6,6 +6,8 @@ import io.kvasir.replication.internals.PrivateMember;
 import io.kvasir.replication.log.LogBatch;
 import io.kvasir.replication.log.LogFile;
 import io.kvasir.replication.log.LogWriter;
+import io.kvasir.replication.probe.DiskProbe;
+import io.kvasir.replication.probe.Probe;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -27,6 +30,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog.Task;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache.SegmentFileInfo;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache.TruncationSegments;
@@ -60,6 +64,9 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
 
     /// The latest deletion of segments.
     private volatile CompletableFuture<?> purged = CompletableFuture.completedFuture(null);
+
+    /// Guarded by the log's lock.
+    private boolean discarding;
 
     // Confined to the writer thread once the log is open.
     private final CRC32C checksum = new CRC32C();
@@ -178,9 +185,22 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         add(new FileChange(last, () -> finish(first, last)));
     }
 
+    /// Runs a truncation that may remove committed entries, because a snapshot has replaced them.
+    void discard(Supplier<CompletableFuture<Long>> truncation) {
+        discarding = true;
+        try {
+            var _ = truncation.get();
+        } finally {
+            discarding = false;
+        }
+    }
+
     @Override
     Task truncate(TruncationSegments segments, long index) {
-        long committed = server.getRaftLog().getLastCommittedIndex();
+        long committed =
+                discarding
+                        ? RaftLog.INVALID_LOG_INDEX
+                        : server.getRaftLog().getLastCommittedIndex();
         // The writer thread throws, which fails the log and all later writes.
         Change change =
                 () -> {
@@ -357,19 +377,21 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         closeFile();
         Path open = LogSegmentStartEnd.valueOf(first).getFile(storage).toPath();
         if (last < first) {
-            Files.delete(open);
+            delete(open);
         } else {
+            DiskProbe.CHANGING.reached(open);
             Files.move(open, LogSegmentStartEnd.valueOf(first, last).getFile(storage).toPath());
         }
         evictIndex = Math.max(evictIndex, last);
     }
 
     private void truncate(TruncationSegments segments) throws IOException {
+        Probe.LOG_TRUNCATED.reached();
         closeFile();
         long last = lastWritten;
         // The list is ordered newest first.
         for (SegmentFileInfo deleted : segments.getToDelete()) {
-            Files.delete(deleted.getFile(storage).toPath());
+            delete(deleted.getFile(storage).toPath());
             last = deleted.getStartIndex() - 1;
         }
         SegmentFileInfo cut = segments.getToTruncate();
@@ -377,7 +399,9 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
             // Rename first: a segment with more entries than its name says is valid, but one with
             // fewer is corrupt.
             Path path = cut.getNewFile(storage).toPath();
+            DiskProbe.CHANGING.reached(path);
             Files.move(cut.getFile(storage).toPath(), path);
+            DiskProbe.CHANGING.reached(path);
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 channel.truncate(cut.getTargetLength()).force(true);
             }
@@ -385,6 +409,11 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         }
         evictIndex = last;
         flushed(last);
+    }
+
+    private static void delete(Path segment) throws IOException {
+        DiskProbe.CHANGING.reached(segment);
+        Files.delete(segment);
     }
 
     private void closeFile() throws IOException {
@@ -463,16 +492,16 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         @Override
         void execute() {
             purged = getFuture().handle((_, _) -> null);
-            writer.later(this::delete);
+            writer.later(this::deleteSegments);
         }
 
-        private void delete() {
+        private void deleteSegments() {
             try {
                 // Ratis has saved the log's configuration to a file; make that rename durable.
                 DurableFiles.syncDirectory(storage.getStorageDir().getCurrentDir().toPath());
                 // The list is ordered newest first; delete the oldest first.
                 for (SegmentFileInfo deleted : List.of(segments.getToDelete()).reversed()) {
-                    Files.delete(deleted.getFile(storage).toPath());
+                    delete(deleted.getFile(storage).toPath());
                 }
                 completeFuture();
             } catch (IOException e) {

@@ -1,0 +1,219 @@
+package io.kvasir.replication.ratis;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.Member;
+import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.storage.ConfigurationFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Configurations;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/// The membership that belongs to a replica's state.
+///
+/// The members are part of the replicated state: the log entry that named them is purged, or
+/// skipped by a snapshot, like any other. A replica that restarts with earlier members than its
+/// state's can form a second quorum. The initial members of a cluster that grew from one machine
+/// are a quorum of one.
+///
+/// The state machine makes its state durable at times of its own, and a crash takes it back to the
+/// last of them. So this class keeps a short *history* of committed configurations by log index,
+/// and a replica starts with the last one that is not after its state. The invariant is:
+///
+/// **A configuration is durable in the history before the state passes its index**, whether by
+/// applying the entry or by installing a snapshot. A record that is ahead of the state is harmless.
+///
+/// Example: the state is at index 20, with the record {a} of index 0. A snapshot at 90 brings the
+/// record {a, b, c} of index 55, which is saved first. If the replica crashes before the snapshot
+/// is durable, it starts at 20 with {a}, and its log has whatever it knew beyond that. If it
+/// crashes afterwards, it starts at 90 with {a, b, c}.
+///
+/// Releases up to 0.5.0 send no membership with a snapshot, and store only their newest one, which
+/// may come from a leader's notification. That configuration is then *assumed* for the state, and
+/// marked by the term 0. It may be later than the state's own, which is safe: a majority of those
+/// members has the entries that the replica lacks, and will not elect it.
+final class AppliedMembers {
+    /// Records before that of the durable state, for snapshots that were begun just before a flush.
+    private static final int SPARE_RECORDS = 4;
+
+    private static final long ASSUMED = 0;
+
+    private final ConfigurationFile file;
+    private final LogEntryProto initial;
+
+    /// Replaced, never changed, so that senders of snapshots do not wait for the disk.
+    private volatile NavigableMap<Long, LogEntryProto> history = new TreeMap<>();
+
+    private @Nullable Configurations configurations;
+
+    /// The configuration in the latest snapshot notification, and the term of its sender.
+    private @Nullable LogEntryProto notified;
+
+    private long notifiedTerm;
+
+    /// A snapshot without a membership, from its arrival until Ratis resumes from it or it fails.
+    private @Nullable Assumption assumption;
+
+    /// @param before the history without the assumed record
+    private record Assumption(
+            long index, NavigableMap<Long, LogEntryProto> before, boolean installed) {}
+
+    /// @param initialMembers empty for a replica that joined later, or has installed a snapshot
+    AppliedMembers(ConfigurationFile file, List<Member> initialMembers) {
+        this.file = file;
+        this.initial =
+                LogEntryProto.newBuilder()
+                        .setIndex(RaftLog.INVALID_LOG_INDEX)
+                        .setConfigurationEntry(
+                                RaftConfigurationProto.newBuilder()
+                                        .addAllPeers(
+                                                ProtoUtils.toRaftPeerProtos(
+                                                        RatisNames.peers(initialMembers))))
+                        .build();
+    }
+
+    /// Loads the history, and gives Ratis the state's configuration. Call before the log is opened.
+    synchronized Configurations open(RaftServer.Division replica, LogPosition state) {
+        long index = state.index() == 0 ? RaftLog.INVALID_LOG_INDEX : state.index();
+        NavigableMap<Long, LogEntryProto> stored = new TreeMap<>();
+        file.read()
+                .ifPresent(content -> {
+                    if (!content.plain()) {
+                        content.entries().forEach(entry -> stored.put(entry.getIndex(), entry));
+                    } else if (index > 0) {
+                        assume(stored, content.entries().getLast(), index);
+                    }
+                });
+        history = stored;
+        // A crash has ended the installation that such a record was assumed for.
+        NavigableMap<Long, LogEntryProto> confirmed = new TreeMap<>(stored);
+        confirmed.tailMap(index, false).values().removeIf(entry -> entry.getTerm() == ASSUMED);
+        save(confirmed);
+        configurations = Configurations.install(replica, at(index), index);
+        return configurations;
+    }
+
+    private LogEntryProto at(long index) {
+        Map.Entry<Long, LogEntryProto> record = history.floorEntry(index);
+        return record == null ? initial : record.getValue();
+    }
+
+    /// The checksummed membership for a snapshot at this index; empty if it is unknown.
+    Bytes encodedAt(long index) {
+        LogEntryProto entry = at(index);
+        if (entry.getConfigurationEntry().getPeersCount() == 0) {
+            return Bytes.EMPTY;
+        }
+        // The seed of a split's child has no entry that names its members.
+        LogEntryProto sent =
+                entry.getIndex() < 0 ? entry.toBuilder().setIndex(index).build() : entry;
+        return Bytes.ofOwned(ConfigurationFile.encode(List.of(sent)));
+    }
+
+    /// Saves a committed configuration. Call before its entry counts as applied.
+    ///
+    /// @param durableIndex the state that a crash would return to
+    synchronized void applying(LogEntryProto entry, long durableIndex) {
+        NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
+        // After a restart the entry is applied again, which must not need a write.
+        if (!entry.equals(next.put(entry.getIndex(), entry))) {
+            while (next.headMap(durableIndex, true).size() > 1 + SPARE_RECORDS) {
+                next.pollFirstEntry();
+            }
+            save(next);
+        }
+        use(entry.getIndex());
+    }
+
+    /// Saves the membership of a snapshot that is about to replace the state.
+    ///
+    /// @throws IOException if it is corrupt, or if neither the snapshot nor a notification had one
+    synchronized void arrived(LogPosition snapshot, Bytes membership) throws IOException {
+        if (membership.length() > 0) {
+            LogEntryProto entry = ConfigurationFile.decode(membership.array()).entries().getLast();
+            NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
+            // The sender has applied no configuration between that one and the snapshot.
+            next.subMap(entry.getIndex(), true, snapshot.index(), true).clear();
+            next.put(entry.getIndex(), entry);
+            save(next);
+        } else if (notified != null) {
+            assumption = new Assumption(snapshot.index(), history, false);
+            assumeNotified(assumption, notified);
+        } else {
+            throw new IOException("the snapshot at " + snapshot + " came without its members");
+        }
+    }
+
+    /// Records the configuration in a leader's snapshot notification. It matters only to a snapshot
+    /// without a membership, whose last notification is the best guess.
+    synchronized void notified(long leaderTerm, LogEntryProto entry) {
+        LogEntryProto last = notified;
+        if (last == null
+                || leaderTerm > notifiedTerm
+                || (leaderTerm == notifiedTerm && entry.getIndex() > last.getIndex())) {
+            notified = entry;
+            notifiedTerm = leaderTerm;
+            if (assumption != null) {
+                assumeNotified(assumption, entry);
+            }
+        }
+    }
+
+    private void assumeNotified(Assumption pending, LogEntryProto entry) {
+        NavigableMap<Long, LogEntryProto> next = new TreeMap<>(pending.before());
+        assume(next, entry, pending.index());
+        save(next);
+        if (pending.installed()) {
+            use(pending.index());
+        }
+    }
+
+    /// Adds a record that holds for the state at an index. It never replaces a known one.
+    private static void assume(
+            NavigableMap<Long, LogEntryProto> records, LogEntryProto entry, long stateIndex) {
+        long index = Math.min(entry.getIndex(), stateIndex);
+        records.putIfAbsent(index, entry.toBuilder().setTerm(ASSUMED).setIndex(index).build());
+    }
+
+    /// The snapshot has replaced the state.
+    synchronized void installed(LogPosition snapshot) {
+        if (assumption != null) {
+            assumption = new Assumption(assumption.index(), assumption.before(), true);
+        }
+        use(snapshot.index());
+    }
+
+    /// The installation has failed, and the state is unchanged.
+    synchronized void notInstalled() {
+        if (assumption != null) {
+            save(assumption.before());
+            assumption = null;
+        }
+    }
+
+    /// Ratis continues with the entries after the snapshot.
+    synchronized void resumed() {
+        assumption = null;
+    }
+
+    private void use(long stateIndex) {
+        Objects.requireNonNull(configurations).applied(at(stateIndex), stateIndex);
+    }
+
+    private void save(NavigableMap<Long, LogEntryProto> next) {
+        if (!next.equals(history)) {
+            file.write(List.copyOf(next.values()));
+            history = next;
+        }
+    }
+}
