@@ -78,7 +78,8 @@ public final class SharedUpdater extends StateMachineUpdater {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile State state = State.NEW;
 
-    /// The updater ends once it has applied this index.
+    /// The updater ends once it has applied this index, or finds that the log lacks its next entry.
+    /// The commit index may come from a snapshot that Ratis will no longer resume from.
     private volatile long stopIndex = Long.MAX_VALUE;
 
     // Accessed only within turns.
@@ -186,9 +187,7 @@ public final class SharedUpdater extends StateMachineUpdater {
             end();
             return;
         }
-        // The commit index may come from a snapshot that Ratis will no longer resume from.
-        stopIndex =
-                Math.min(stopIndex, Math.min(log.getLastCommittedIndex(), log.getNextIndex() - 1));
+        stopIndex = Math.min(stopIndex, log.getLastCommittedIndex());
         notifyUpdater();
         ended.await();
     }
@@ -207,6 +206,7 @@ public final class SharedUpdater extends StateMachineUpdater {
 
     /// @return whether there is more to do
     private boolean turn() {
+        boolean stopping = stopIndex != Long.MAX_VALUE;
         try {
             target.commit();
             if (!target.begin()) {
@@ -221,7 +221,7 @@ public final class SharedUpdater extends StateMachineUpdater {
             } finally {
                 target.end();
             }
-            if (applied >= stopIndex) {
+            if (stopping && !more) {
                 end();
             }
             return more;

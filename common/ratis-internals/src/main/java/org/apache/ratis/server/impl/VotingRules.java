@@ -1,6 +1,8 @@
 package org.apache.ratis.server.impl;
 
+import io.kvasir.model.Safeguard;
 import io.kvasir.replication.internals.PrivateMember;
+import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -12,8 +14,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.LifeCycle.State;
 
-/// Voting rules that relax two restrictions which Ratis adds to Raft, and which could leave a group
-/// unable to elect a leader.
+/// Voting rules that relax three restrictions which Ratis adds to Raft, and which could leave a
+/// group unable to elect a leader.
 ///
 /// Ratis lets a new member vote only after a leader tells it that it has caught up, and requires
 /// that again if it restarts during a membership change. But other replicas may already count it as
@@ -23,7 +25,11 @@ import org.apache.ratis.util.LifeCycle.State;
 /// missed the entry that added the candidate, which may have the longest log. Here an unknown
 /// candidate gets the vote if its log is ahead of the voter's.
 ///
-/// Both rules are safe only if a voter never forgets its log: a candidate needs a log at least as
+/// Ratis discards the vote of a replica with an empty log, in case its disk was wiped. But an
+/// initial member that has missed all entries may be needed for a majority, and a wiped disk has
+/// another Raft id here. Its vote counts. Other empty replicas know no members, and grant no vote.
+///
+/// These rules are safe only if a voter never forgets its log: a candidate needs a log at least as
 /// up to date as the voter's, and counts votes by its own configuration. A replica that was removed
 /// and added again has forgotten its log, so it also rejects every candidate that is behind its
 /// tombstone. `Membership.tla` in the tests of `chaos-tests` models these rules.
@@ -54,9 +60,10 @@ public final class VotingRules {
         RaftServerImpl voter = (RaftServerImpl) replica;
         if (Tombstones.inherited(voter)
                 .isAheadOf(TermIndex.valueOf(request.getCandidateLastEntry()))) {
+            Probe.VOTE_DENIED_BY_TOMBSTONE.reached();
             return reply(voter, request, false);
         }
-        RequestVoteReplyProto reply = voter.requestVote(request);
+        RequestVoteReplyProto reply = countable(voter.requestVote(request));
         RaftPeerId candidate = candidate(request);
         synchronized (voter) {
             if (request.getPreVote() && isCandidateBehind(voter, request)) {
@@ -68,6 +75,7 @@ public final class VotingRules {
                     || !canGrantVote(voter, candidate, request)) {
                 return reply;
             }
+            Probe.VOTE_FOR_UNKNOWN_CANDIDATE.reached();
             ServerState state = voter.getState();
             if (!request.getPreVote()) {
                 // No need to wait for its own election to end: that can no longer change state.
@@ -82,6 +90,13 @@ public final class VotingRules {
                     .ifPresent(timer -> timer.updateLastRpcTime(UpdateType.REQUEST_VOTE));
             return reply(voter, request, true);
         }
+    }
+
+    /// A candidate discards a vote whose reply shows an empty log, but counts one that shows none.
+    private static RequestVoteReplyProto countable(RequestVoteReplyProto reply) {
+        return reply.getLastEntry().getTerm() > 0
+                ? reply
+                : reply.toBuilder().clearLastEntry().build();
     }
 
     private static RaftPeerId candidate(RequestVoteRequestProto request) {
@@ -111,7 +126,8 @@ public final class VotingRules {
     private static boolean isUnknownCandidateAhead(
             RaftServerImpl voter, RaftPeerId candidate, RequestVoteRequestProto request) {
         TermIndex last = voter.getState().getLastEntry();
-        return !voter.getRaftConf().containsInConf(candidate)
+        return !Safeguard.UNKNOWN_CANDIDATE_VOTE.isOff()
+                && !voter.getRaftConf().containsInConf(candidate)
                 && last != null
                 && last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) < 0;
     }

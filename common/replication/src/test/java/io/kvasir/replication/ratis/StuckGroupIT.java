@@ -1,0 +1,129 @@
+package io.kvasir.replication.ratis;
+
+import static io.kvasir.replication.ratis.TestCluster.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.Member;
+import io.kvasir.replication.ReplicatedLog.MembershipResult;
+import io.kvasir.replication.probe.Probe;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Rare states in which a membership change, an election or a shutdown must still end.
+final class StuckGroupIT {
+    @TempDir Path root;
+    private TestCluster cluster;
+
+    @AfterEach
+    void close() {
+        Probe.listen(null);
+        cluster.close();
+    }
+
+    private RaftLog raftLog(TestCluster.Node node) {
+        return Divisions.of(node.server, cluster.group).orElseThrow().getRaftLog();
+    }
+
+    @Test
+    void changeToOneMemberEndsIfItsEntryIsSyncedBeforeItTakesEffect() {
+        cluster = TestCluster.of(2, root, TestCluster::longElectionTimeouts);
+        cluster.nodes.values().iterator().next().log.campaign();
+        cluster.write("one");
+        TestCluster.Node leader = cluster.leader();
+        RaftLog log = raftLog(leader);
+        Probe.listen(probe -> {
+            if (probe == Probe.CONFIGURATION_APPENDED) {
+                await().atMost(TestCluster.LONG)
+                        .until(() -> log.getFlushIndex() == log.getNextIndex() - 1);
+            }
+        });
+
+        assertThat(result(leader.log.changeMembers(List.of(leader.member()))))
+                .isInstanceOf(MembershipResult.Done.class);
+    }
+
+    @Test
+    void leaderThatIsElectedDuringAChangeCommitsTheJointConfigurationFirst() throws Exception {
+        cluster = TestCluster.of(0, root);
+        List<TestCluster.Node> nodes = List.of(cluster.add("n1", "a"), cluster.add("n2", "a"));
+        List<Member> remaining = cluster.members();
+        var former = new ScriptedLeader(cluster.group, cluster.add("n3", "a").member(), 10);
+        LogEntryProto joint = former.configuration(1, remaining, cluster.members());
+        for (TestCluster.Node node : nodes) {
+            node.create(cluster.members());
+            former.append(
+                    node,
+                    LogPosition.NONE,
+                    former.configuration(0, cluster.members(), List.of()),
+                    joint);
+        }
+
+        TestCluster.Node leader = cluster.leader();
+
+        assertThat(raftLog(leader).get(2).getConfigurationEntry().getOldPeersList()).hasSize(3);
+        await().atMost(TestCluster.LONG)
+                .until(() -> cluster.leader().log.status().members().equals(remaining));
+    }
+
+    @Test
+    void initialMemberThatHasMissedAllEntriesHelpsToElectALeader() {
+        cluster = TestCluster.of(0, root);
+        TestCluster.Node first = cluster.add("n1", "a");
+        TestCluster.Node second = cluster.add("n2", "a");
+        TestCluster.Node late = cluster.add("n3", "a");
+        first.create(cluster.members());
+        second.create(cluster.members());
+        cluster.write("one");
+        TestCluster.Node survivor = cluster.leader();
+        result(survivor.state.flush());
+        first.stop();
+        second.stop();
+
+        late.create(cluster.members());
+        survivor.restart();
+
+        cluster.awaitTexts(late, List.of("one"));
+    }
+
+    @Test
+    void rejectsAChangeThatNeedsAMemberWithoutEntries() {
+        cluster = TestCluster.of(0, root);
+        TestCluster.Node first = cluster.add("n1", "a");
+        TestCluster.Node second = cluster.add("n2", "a");
+        TestCluster.Node empty = cluster.add("n3", "a");
+        first.create(cluster.members());
+        second.create(cluster.members());
+        cluster.write("one");
+        TestCluster.Node leader = cluster.leader();
+
+        MembershipResult change =
+                result(leader.log.changeMembers(List.of(leader.member(), empty.member())));
+
+        assertThat(change).isInstanceOf(MembershipResult.NotDone.class);
+        cluster.write("two");
+    }
+
+    @Test
+    void stopsWithASnapshotThatRatisHasNotResumedFrom() throws Exception {
+        cluster = TestCluster.of(1, root);
+        cluster.write("one");
+        TestCluster.Node joiner = cluster.add("n2", "a");
+        joiner.create(List.of());
+        LogPosition snapshot =
+                ((RatisLog) joiner.log)
+                        .adapter()
+                        .install(cluster.leader().member(), LogPosition.NONE);
+        // Every purge does this.
+        raftLog(joiner).updateSnapshotIndex(snapshot.index());
+
+        assertThat(CompletableFuture.runAsync(joiner::stop)).succeedsWithin(TestCluster.LONG);
+    }
+}
