@@ -1,13 +1,15 @@
 ----------------------------- MODULE Membership -----------------------------
 (***************************************************************************)
 (* Raft elections and joint consensus with Kvasir's voting rules, for      *)
-(* replicas that are removed and added again under the same Raft id.       *)
+(* replicas that install snapshots, and that are removed and added again   *)
+(* under the same Raft id.                                                 *)
 (* MembershipModelIT checks it with TLC.                                   *)
 (*                                                                         *)
 (* Every log entry carries the configuration in force from it on, so a     *)
 (* leader's first entry and the configuration changes stand for writes.    *)
 (* An election and an AppendEntries call are one step each. Any server may *)
 (* take no step for any time, which covers crashes and network partitions. *)
+(* A log here includes the entries that a snapshot stands for.             *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
@@ -17,17 +19,23 @@ CONSTANTS Server,        \* all Raft ids
           MaxTerm, MaxLog, MaxRemovals,
           KeepsTerm,     \* a tombstone has the term; FALSE in 0.2.0
           KeepsLastEntry,\* a tombstone has the last entry; FALSE in 0.2.0
-          UsesReadIndex  \* a replica without a tombstone gets one from its leader
+          UsesReadIndex, \* a replica without a tombstone gets one from its leader
+          RepeatsJoint,  \* a new leader's first entry keeps a joint configuration; FALSE in 0.5.0
+          MembersFrom    \* where a replica that installs a snapshot gets its members:
+                         \*   "snapshot"
+                         \*   "assumed": from the notification, if the sender runs 0.5.0
+                         \*   "notification": the same, but it may lose them again, as in 0.5.0
 
 VARIABLES term,          \* per server; it has voted in this term
           log,           \* per server
           floor,         \* per server: the last entry of its tombstone
           leads,         \* per server
           match,         \* per leader and follower; outlives the follower's log
+          assumed,       \* per server: a configuration that overrides its log's, or NoConfig
           committed,     \* the longest log that a leader has committed
           removals
 
-vars == <<term, log, floor, leads, match, committed, removals>>
+vars == <<term, log, floor, leads, match, assumed, committed, removals>>
 
 Max(a, b) == IF a > b THEN a ELSE b
 Position(t, i) == [term |-> t, index |-> i]
@@ -39,7 +47,9 @@ IsPrefix(a, b) == Len(a) <= Len(b) /\ SubSeq(b, 1, Len(a)) = a
 
 \* `old` is empty unless the configuration is joint.
 Entry(t, old, new) == [term |-> t, old |-> old, new |-> new]
-Config(s) == IF log[s] = <<>> THEN Entry(0, {}, {}) ELSE log[s][Len(log[s])]
+NoConfig == Entry(0, {}, {})
+LoggedConfig(s) == IF log[s] = <<>> THEN NoConfig ELSE log[s][Len(log[s])]
+Config(s) == IF assumed[s] = NoConfig THEN LoggedConfig(s) ELSE assumed[s]
 Majority(q, members) == 2 * Cardinality(q \cap members) > Cardinality(members)
 Quorum(q, c) == Majority(q, c.new) /\ (c.old = {} \/ Majority(q, c.old))
 NoMatch == [s \in Server |-> 0]
@@ -56,6 +66,7 @@ Init == /\ term = [s \in Server |-> IF s \in Initial THEN 1 ELSE 0]
         /\ floor = [s \in Server |-> None]
         /\ leads = [s \in Server |-> s = CHOOSE first \in Initial : TRUE]
         /\ match = [s \in Server |-> NoMatch]
+        /\ assumed = [s \in Server |-> NoConfig]
         /\ committed = <<Entry(1, {}, Initial)>>
         /\ removals = 0
 
@@ -80,7 +91,9 @@ Elect(c) ==
           /\ term' = [s \in Server |-> IF s \in q THEN t ELSE term[s]]
           /\ leads' = [s \in Server |-> s = c \/ (leads[s] /\ s \notin q)]
           /\ match' = [s \in Server |-> IF s \in q THEN NoMatch ELSE match[s]]
-          /\ log' = [log EXCEPT ![c] = Append(@, Entry(t, Config(c).old, Config(c).new))]
+          /\ LET old == IF RepeatsJoint THEN Config(c).old ELSE {} IN
+             log' = [log EXCEPT ![c] = Append(@, Entry(t, old, Config(c).new))]
+    /\ assumed' = [assumed EXCEPT ![c] = NoConfig]
     /\ UNCHANGED <<floor, committed, removals>>
 
 \* The follower receives the first entry that it lacks. It need not be a member yet.
@@ -95,7 +108,28 @@ Replicate(l, f) ==
                                     ![l][f] = IF i > Len(committed) THEN Max(@, i) ELSE @]
     /\ term' = [term EXCEPT ![f] = term[l]]
     /\ leads' = [leads EXCEPT ![f] = FALSE]
+    /\ assumed' = [assumed EXCEPT ![f] = NoConfig]
     /\ UNCHANGED <<floor, committed, removals>>
+
+\* AppliedMembers. The follower replaces its state and its log with a committed prefix of the leader's.
+\* The notification has the leader's current configuration, which may be later, or uncommitted.
+Install(l, f) ==
+    /\ leads[l] /\ f # l /\ term[f] <= term[l]
+    /\ \E i \in 1..Len(committed) :
+          LET snapshot == SubSeq(committed, 1, i) IN
+          /\ IsPrefix(snapshot, log[l]) /\ ~IsPrefix(snapshot, log[f])
+          /\ log' = [log EXCEPT ![f] = snapshot]
+    /\ assumed' = [assumed EXCEPT ![f] = IF MembersFrom = "snapshot" THEN NoConfig ELSE Config(l)]
+    /\ term' = [term EXCEPT ![f] = term[l]]
+    /\ leads' = [leads EXCEPT ![f] = FALSE]
+    /\ match' = [match EXCEPT ![f] = NoMatch]
+    /\ UNCHANGED <<floor, committed, removals>>
+
+\* Ratis drops a notification's configuration when a write arrives, and returns to the initial members.
+FallBack(s) ==
+    /\ MembersFrom = "notification" /\ assumed[s] # NoConfig /\ s \in Initial
+    /\ assumed' = [assumed EXCEPT ![s] = Entry(1, {}, Initial)]
+    /\ UNCHANGED <<term, log, floor, leads, match, committed, removals>>
 
 Committable(l, i) == /\ leads[l] /\ log[l][i].term = term[l]
                      /\ Quorum({l} \cup {s \in Server : match[l][s] >= i}, Config(l))
@@ -105,7 +139,7 @@ Commit(l) ==
           /\ Committable(l, i)
           /\ committed' = SubSeq(log[l], 1, i)
           /\ match' = [match EXCEPT ![l] = [s \in Server |-> IF @[s] > i THEN @[s] ELSE 0]]
-    /\ UNCHANGED <<term, log, floor, leads, removals>>
+    /\ UNCHANGED <<term, log, floor, leads, assumed, removals>>
 
 \* Starts a change of members, or ends the joint configuration.
 Reconfigure(l) ==
@@ -114,14 +148,14 @@ Reconfigure(l) ==
                      THEN {Entry(term[l], Config(l).new, m) : m \in Targets \ {Config(l).new}}
                      ELSE {Entry(term[l], {}, Config(l).new)} :
           log' = [log EXCEPT ![l] = Append(@, next)]
-    /\ UNCHANGED <<term, floor, leads, match, committed, removals>>
+    /\ UNCHANGED <<term, floor, leads, match, assumed, committed, removals>>
 
 \* Term, log and tombstone are durable. A follower's restart changes nothing in this model.
 Restart(s) ==
     /\ leads[s]
     /\ leads' = [leads EXCEPT ![s] = FALSE]
     /\ match' = [match EXCEPT ![s] = NoMatch]
-    /\ UNCHANGED <<term, log, floor, committed, removals>>
+    /\ UNCHANGED <<term, log, floor, assumed, committed, removals>>
 
 Recreate(s, t, last) ==
     /\ ~leads[s] /\ log[s] # <<>> /\ removals < MaxRemovals
@@ -129,6 +163,7 @@ Recreate(s, t, last) ==
     /\ log' = [log EXCEPT ![s] = <<>>]
     /\ term' = [term EXCEPT ![s] = t]
     /\ floor' = [floor EXCEPT ![s] = last]
+    /\ assumed' = [assumed EXCEPT ![s] = NoConfig]
     /\ UNCHANGED <<leads, match, committed>>
 
 IsOut(s) == LET c == committed[Len(committed)] IN
@@ -151,8 +186,8 @@ Rejoin(s) ==
          ELSE Recreate(s, 0, None)
 
 Next == \E s \in Server : \/ Elect(s) \/ Commit(s) \/ Reconfigure(s) \/ Restart(s)
-                          \/ RemoveAndAdd(s) \/ Rejoin(s)
-                          \/ \E f \in Server : Replicate(s, f)
+                          \/ RemoveAndAdd(s) \/ Rejoin(s) \/ FallBack(s)
+                          \/ \E f \in Server : Replicate(s, f) \/ Install(s, f)
 
 Spec == Init /\ [][Next]_vars
 

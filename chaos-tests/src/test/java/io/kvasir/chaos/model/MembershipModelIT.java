@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A TLC check of the TLA+ model of the voting rules. The model must fail without each rule.
 @Tag("soak")
@@ -26,6 +27,24 @@ final class MembershipModelIT {
             Server = {a, b, c, d}  Initial = {a, b, c}  Targets = {{a, c, d}, {a, b, d}}
             MaxTerm = 2  MaxLog = 4  MaxRemovals = 1
             """;
+
+    /// A group that grows from one member, as a cluster of `kvasir start` does.
+    private static final String GROWING =
+            """
+            Server = {a, b, c}  Initial = {a}  Targets = {{a, b}, {a, b, c}}
+            MaxTerm = 3  MaxLog = 5  MaxRemovals = 0
+            """;
+
+    /// One change that replaces a member.
+    private static final String REPLACING =
+            """
+            Server = {a, b, c, d}  Initial = {a, b, c}  Targets = {{a, b, d}}
+            MaxTerm = 3  MaxLog = 3  MaxRemovals = 0
+            """;
+
+    private static final String TOMBSTONES =
+            "KeepsTerm = %B  KeepsLastEntry = %B  UsesReadIndex = %B ";
+    private static final String CONFIGURATIONS = "RepeatsJoint = %B  MembersFrom = \"%s\" ";
 
     @TempDir Path directory;
 
@@ -52,17 +71,51 @@ final class MembershipModelIT {
                 .containsPattern("Invariant \\w+ is violated");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot", "assumed"})
+    void isSafeWhileAGroupGrowsFromOneMember(String membersFrom) throws Exception {
+        assertThat(check(GROWING, true, membersFrom)).contains(Tlc.NO_ERROR);
+    }
+
+    @Test
+    void findsTheFounderThatElectsItselfAloneInVersion050() throws Exception {
+        assertThat(check(GROWING, true, "notification"))
+                .containsPattern("Invariant \\w+ is violated");
+    }
+
+    @Test
+    void needsANewLeaderToRepeatAJointConfiguration() throws Exception {
+        assertThat(check(REPLACING, true, "snapshot")).contains(Tlc.NO_ERROR);
+        assertThat(check(REPLACING, false, "snapshot"))
+                .containsPattern("Invariant \\w+ is violated");
+    }
+
+    private String check(String bounds, boolean repeatsJoint, String membersFrom)
+            throws IOException, InterruptedException {
+        return check(
+                bounds
+                        + TOMBSTONES.formatted(true, true, true)
+                        + CONFIGURATIONS.formatted(repeatsJoint, membersFrom));
+    }
+
     private String check(String bounds, boolean term, boolean lastEntry, boolean readIndex)
             throws IOException, InterruptedException {
+        return check(
+                bounds
+                        + TOMBSTONES.formatted(term, lastEntry, readIndex)
+                        + CONFIGURATIONS.formatted(true, "snapshot"));
+    }
+
+    private String check(String constants) throws IOException, InterruptedException {
         return Tlc.check(
                 "Membership",
                 """
                 SPECIFICATION Spec
-                CONSTANTS %s KeepsTerm = %B  KeepsLastEntry = %B  UsesReadIndex = %B
+                CONSTANTS %s
                 INVARIANTS OneLeaderPerTerm LeaderCompleteness NoStaleRead
                 PROPERTY NoLostWrite
                 """
-                        .formatted(bounds, term, lastEntry, readIndex),
+                        .formatted(constants),
                 directory);
     }
 }
