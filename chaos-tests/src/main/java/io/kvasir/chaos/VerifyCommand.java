@@ -351,7 +351,10 @@ public final class VerifyCommand implements Callable<Integer> {
         screen.out().print(table.rendered(0));
         SafeguardMutation.notShown()
                 .forEach(safeguard ->
-                        screen.out().println(safeguard.word() + ": has no mutation test yet"));
+                        screen.out()
+                                .println(
+                                        safeguard.word()
+                                                + ": has no mutation test in this command"));
         return lines.stream().noneMatch(line -> line.result() == Mutations.Result.MISSED);
     }
 

@@ -1,0 +1,159 @@
+package io.kvasir.replication.search;
+
+import io.kvasir.model.cluster.DiskPressure;
+import io.kvasir.replication.probe.Probe;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+
+/// The source of a trial's faults. Each trial uses a random subset of them, because a fault that is
+/// always present can keep the others from ever meeting (swarm testing).
+final class Nemesis {
+    private enum Fault {
+        CUT_LINK,
+        ISOLATE,
+        SCRAMBLE_LINKS,
+        CRASH,
+        CRASH_AT_WRITE,
+        SLOW_DISK,
+        LOW_DISK,
+        FULL_DISK,
+        SLOW_SNAPSHOTS,
+        FAILING_SNAPSHOTS,
+        PAUSE_AT_PROBE
+    }
+
+    /// Parts of the paths whose writes a crash aims at. The first matches all.
+    private static final List<String> FILES =
+            List.of("", "store", "raft-meta", ".conf", "/group", ".removed", "/log_");
+
+    private final List<Server> servers;
+    private final Network network;
+    private final Journal journal;
+    private final RandomGenerator random;
+    private final int timeoutMillis;
+    private final List<Fault> faults = new ArrayList<>();
+    private final AtomicLong nextPauseNanos = new AtomicLong(System.nanoTime());
+    private volatile boolean active;
+
+    /// @param timeoutMillis the shortest election timeout, which scales the delays
+    Nemesis(Trial trial, List<Server> servers, RandomGenerator random, int timeoutMillis) {
+        this.servers = servers;
+        this.network = trial.network;
+        this.journal = trial.journal;
+        this.random = random;
+        this.timeoutMillis = timeoutMillis;
+        while (faults.size() < 3) {
+            faults.clear();
+            Arrays.stream(Fault.values()).filter(_ -> random.nextInt(5) < 3).forEach(faults::add);
+        }
+        journal.event("trials", faults);
+    }
+
+    /// @return the server that the step has affected most
+    synchronized Server step() {
+        active = true;
+        Server server = servers.get(random.nextInt(servers.size()));
+        if (random.nextInt(4) == 0) {
+            journal.event("repairs", "the network and " + server.member.replica());
+            network.heal();
+            server.heal();
+            return server;
+        }
+        Fault fault = faults.get(random.nextInt(faults.size()));
+        journal.event("faults", fault + " " + server.member.replica());
+        inject(fault, server);
+        return server;
+    }
+
+    private void inject(Fault fault, Server server) {
+        server.downMillis = random.nextBoolean() ? 0 : random.nextInt(10 * timeoutMillis);
+        switch (fault) {
+            case CUT_LINK ->
+                    cut(server, servers.get(random.nextInt(servers.size())), random.nextBoolean());
+            case ISOLATE -> {
+                boolean both = random.nextInt(3) > 0;
+                servers.forEach(other -> cut(other, server, both));
+            }
+            case SCRAMBLE_LINKS -> scrambleLinks();
+            case CRASH -> server.crash();
+            case CRASH_AT_WRITE ->
+                    server.disk.crashAfter(
+                            FILES.get(random.nextInt(FILES.size())), random.nextInt(12));
+            case SLOW_DISK -> server.disk.syncMillisMax = 1 + random.nextInt(timeoutMillis / 3);
+            case LOW_DISK ->
+                    server.disk.pressure =
+                            DiskPressure.values()[
+                                    1 + random.nextInt(DiskPressure.values().length - 1)];
+            case FULL_DISK -> {
+                server.downMillis += 3 * timeoutMillis;
+                server.disk.rejectsWrites = true;
+            }
+            case SLOW_SNAPSHOTS -> server.transferMillisMax = 10 * timeoutMillis;
+            case FAILING_SNAPSHOTS -> server.transfersFail = true;
+            case PAUSE_AT_PROBE -> {}
+        }
+    }
+
+    private void cut(Server from, Server to, boolean both) {
+        network.set(from.number, to.number, link());
+        if (both) {
+            network.set(to.number, from.number, link());
+        }
+    }
+
+    private void scrambleLinks() {
+        network.heal();
+        for (Server from : servers) {
+            servers.stream().filter(_ -> random.nextBoolean()).forEach(to -> cut(from, to, false));
+        }
+    }
+
+    private Network.Link link() {
+        return switch (random.nextInt(8)) {
+            case 0 -> Network.Link.resetting();
+            case 1 -> Network.Link.slow(timeoutMillis / 2);
+            // In the middle of whatever is being sent, such as a catch-up.
+            case 2, 3 -> Network.Link.stallingAfter(random.nextInt(20_000));
+            default -> Network.Link.stallingAfter(0);
+        };
+    }
+
+    /// Counts a probe, and sometimes pauses its thread. During a long pause the links change, so
+    /// that the thread resumes in a different world.
+    void reached(Probe probe) {
+        Journal.count(probe.name());
+        if (!active || !faults.contains(Fault.PAUSE_AT_PROBE)) {
+            return;
+        }
+        RandomGenerator own = ThreadLocalRandom.current();
+        long due = nextPauseNanos.get();
+        long next =
+                System.nanoTime() + Duration.ofMillis(own.nextInt(10 * timeoutMillis)).toNanos();
+        if (System.nanoTime() - due > 0 && nextPauseNanos.compareAndSet(due, next)) {
+            journal.event("pauses", probe);
+            scrambleIfActive();
+            LockSupport.parkNanos(Duration.ofMillis(own.nextInt(4 * timeoutMillis)).toNanos());
+        } else if (own.nextInt(probe == Probe.APPEND_ADMITTED ? 200 : 3) == 0) {
+            LockSupport.parkNanos(Duration.ofMillis(own.nextInt(10)).toNanos());
+        }
+    }
+
+    private synchronized void scrambleIfActive() {
+        if (active) {
+            scrambleLinks();
+        }
+    }
+
+    synchronized void healAll() {
+        active = false;
+        network.heal();
+        servers.forEach(Server::heal);
+        journal.event("quiet phases", "all faults end");
+    }
+}

@@ -1,0 +1,240 @@
+package io.kvasir.replication.search;
+
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.cluster.StorageId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.Member;
+import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.replication.ReplicationMetrics;
+import io.kvasir.replication.probe.DiskProbe;
+import io.kvasir.replication.ratis.RatisConfig;
+import io.kvasir.replication.ratis.RatisReplicationServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// One machine of a trial: a real replication server that restarts after each crash.
+final class Server {
+    final int number;
+    final Member member;
+    final FaultyDisk disk;
+    final Path directory;
+
+    volatile int transferMillisMax = 10;
+    volatile boolean transfersFail;
+
+    /// The time for which the next crash keeps the server down.
+    volatile int downMillis;
+
+    private final Trial trial;
+
+    /// The durable state of each replica, which stands for the node's store.
+    private final Map<GroupId, AtomicReference<Replica.State>> stores = new ConcurrentHashMap<>();
+
+    /// Held while the server starts or stops, and while a replica is created or removed.
+    private final ReentrantLock lifeCycle = new ReentrantLock();
+
+    private volatile Incarnation current;
+
+    Server(int number, Trial trial) throws IOException {
+        this.number = number;
+        this.trial = trial;
+        var id = new ReplicaId(new NodeId("s" + number), new StorageId("a"));
+        this.member = new Member(id, trial.network.add(number));
+        this.directory = Files.createDirectories(trial.directory.resolve("s" + number));
+        this.disk = new FaultyDisk(directory, this::crash);
+    }
+
+    /// One run of the server's process.
+    final class Incarnation {
+        private final AtomicBoolean alive = new AtomicBoolean(true);
+        private final Map<GroupId, Replica> replicas = new ConcurrentHashMap<>();
+        private volatile RatisReplicationServer raft;
+        private volatile boolean ready;
+
+        ReplicaId id() {
+            return member.replica();
+        }
+
+        boolean isAlive() {
+            return alive.get();
+        }
+
+        RatisReplicationServer raft() {
+            return raft;
+        }
+
+        int transferMillisMax() {
+            return transferMillisMax;
+        }
+
+        boolean transfersFail() {
+            return transfersFail;
+        }
+
+        /// A step of a write to the store.
+        void reached(DiskProbe step) throws IOException {
+            if (!isAlive()) {
+                throw new FaultyDisk.Injected("the server has crashed");
+            }
+            disk.reached(step, directory.resolve("store"));
+        }
+
+        /// A server exits when it cannot continue. Only an injected fault may cause that.
+        private void failed(String what, Throwable cause) {
+            if (isAlive() && !FaultyDisk.Injected.caused(cause)) {
+                trial.journal.violated(id() + " exits: " + what, cause);
+            }
+            crash();
+        }
+
+        private void crash() {
+            if (alive.compareAndSet(true, false)) {
+                disk.setCrashed(true);
+                trial.network.down(number);
+                trial.journal.event("crashes", id());
+                trial.spawn(() -> restart(this));
+            }
+        }
+    }
+
+    void crash() {
+        current.crash();
+    }
+
+    boolean isReady() {
+        Incarnation now = current;
+        return now.ready && now.isAlive();
+    }
+
+    /// Null unless the group has a running replica here.
+    Replica replica(GroupId group) {
+        Replica replica = current.replicas.get(group);
+        return replica != null && replica.isAlive() ? replica : null;
+    }
+
+    void start() {
+        Incarnation next = new Incarnation();
+        lifeCycle.lock();
+        try {
+            current = next;
+            disk.setCrashed(false);
+            RatisConfig config =
+                    trial.settings.apply(
+                            RatisConfig.of(member.replica(), "127.0.0.1", 0, directory)
+                                    .withDisk(disk));
+            next.raft = new RatisReplicationServer(config, next::failed, ReplicationMetrics.NONE);
+            trial.network.up(number, next.raft.port());
+            for (GroupId group : next.raft.stored()) {
+                run(next, trial.group(group), machine -> next.raft.open(group, machine));
+            }
+            next.ready = true;
+        } catch (IOException | RuntimeException e) {
+            next.failed("it cannot start", e);
+        } finally {
+            if (!next.isAlive()) {
+                trial.network.down(number);
+            }
+            lifeCycle.unlock();
+        }
+    }
+
+    private void restart(Incarnation crashed) throws IOException, InterruptedException {
+        lifeCycle.lock();
+        try {
+            if (crashed.raft != null) {
+                crashed.raft.close();
+            }
+            if (trial.isOver()) {
+                return;
+            }
+            disk.recover(ThreadLocalRandom.current().nextBoolean());
+        } finally {
+            lifeCycle.unlock();
+        }
+        Thread.sleep(downMillis);
+        if (!trial.isOver()) {
+            start();
+        }
+    }
+
+    private void run(Incarnation process, Group group, Function<Replica, ReplicatedLog> start) {
+        Replica replica = new Replica(group, process, stores.get(group.id));
+        replica.log = start.apply(replica);
+        if (replica.isAlive()) {
+            group.ledger.started(process.id(), replica.log.leadership().term());
+        }
+        process.replicas.put(group.id, replica);
+    }
+
+    /// Creates an initial member, or an empty replica if there are no members.
+    void create(Group group, List<Member> members, Replica.State seed) {
+        change(process -> {
+            stores.put(group.id, new AtomicReference<>(seed));
+            run(process, group, machine -> process.raft.create(group.id, members, machine));
+        });
+    }
+
+    /// Creates an empty replica as a node does, unless there is one.
+    ///
+    /// @param committed the result of a ReadIndex after any removal
+    void join(Group group, LogPosition committed) {
+        change(process -> {
+            if (!process.raft.isStored(group.id)) {
+                stores.put(group.id, new AtomicReference<>(Replica.State.EMPTY));
+                run(
+                        process,
+                        group,
+                        machine ->
+                                process.raft.wasRemoved(group.id)
+                                        ? process.raft.rejoin(group.id, committed, machine)
+                                        : process.raft.create(group.id, List.of(), machine));
+            }
+        });
+    }
+
+    /// @return false if the server was down, or crashed meanwhile
+    boolean remove(Group group) {
+        return change(process -> {
+            Replica replica = process.replicas.remove(group.id);
+            if (replica != null) {
+                replica.removed = true;
+                trial.journal.event("removals", group.id + " " + process.id());
+            }
+            process.raft.remove(group.id);
+        });
+    }
+
+    private boolean change(Consumer<Incarnation> change) {
+        lifeCycle.lock();
+        Incarnation process = current;
+        try {
+            if (isReady()) {
+                change.accept(process);
+            }
+        } catch (RuntimeException e) {
+            process.failed("it cannot create or remove a replica", e);
+        } finally {
+            lifeCycle.unlock();
+        }
+        return process.ready && process.isAlive();
+    }
+
+    void heal() {
+        disk.heal();
+        transferMillisMax = 10;
+        transfersFail = false;
+        downMillis = 0;
+    }
+}
