@@ -59,6 +59,19 @@ class DocumentsTest {
     }
 
     @Test
+    void theManualListsEveryPage() {
+        Path index = Repository.ROOT.resolve("docs/README.md");
+        List<String> pages =
+                Repository.files(".md").stream()
+                        .filter(file -> file.resolveSibling("README.md").equals(index))
+                        .filter(file -> !file.equals(index))
+                        .map(file -> file.getFileName().toString())
+                        .toList();
+
+        assertThat(pages).isNotEmpty().isSubsetOf(Markdown.of(index).links());
+    }
+
+    @Test
     void referencedDocumentsAndDecisionsExist() {
         List<String> missing = new ArrayList<>();
         List<String> decisions =

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 /// The codes have no common list. Each is a constant of [Warning], or a string literal that is the
 /// first argument of a method that builds a `HealthProblem`, so this test reads the sources.
 class TroubleshootingDocumentTest {
-    private static final Pattern BUILDS_PROBLEMS =
-            Pattern.compile("\\bHealth(Reports|Problem)\\b");
+    private static final Pattern BUILDS_PROBLEMS = Pattern.compile("\\bHealth(Reports|Problem)\\b");
     private static final Pattern CODE =
             Pattern.compile(
                     "\\b(?:degraded|unavailable|notice|add|setCode)\\(\\s*\"([a-z]+(?:-[a-z]+)*)\"");
@@ -47,9 +46,11 @@ class TroubleshootingDocumentTest {
 
     @Test
     void givesEveryCodeAVerdictAMeaningAndARemedy() {
-        assertThat(ROWS).isNotEmpty().allSatisfy(row -> {
-            assertThat(row.get(1)).containsPattern("^(healthy|degraded|unavailable)\\b");
-            assertThat(row.subList(2, 4)).noneMatch(String::isEmpty);
-        });
+        assertThat(ROWS)
+                .isNotEmpty()
+                .allSatisfy(row -> {
+                    assertThat(row.get(1)).containsPattern("^(healthy|degraded|unavailable)\\b");
+                    assertThat(row.subList(2, 4)).noneMatch(String::isEmpty);
+                });
     }
 }
