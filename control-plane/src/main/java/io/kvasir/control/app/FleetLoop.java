@@ -72,7 +72,7 @@ final class FleetLoop implements AutoCloseable {
         }
     }
 
-    /// Takes the first step that succeeds.
+    /// Takes one step of the plan: the first that does not throw.
     private void round() throws InterruptedException {
         Fleet fleet = fleet();
         List<String> failures = new ArrayList<>();
@@ -107,7 +107,8 @@ final class FleetLoop implements AutoCloseable {
                 .toList();
     }
 
-    /// The next plan shows whether a command had an effect.
+    /// Takes a step. A command that is rejected needs no handling here: if it is still needed, the
+    /// next plan contains it again.
     private void take(Step step) throws InterruptedException {
         switch (step) {
             case Step.Store(Registry next, String reason) -> {

@@ -5,9 +5,30 @@ import io.kvasir.proto.internal.v1.UnitRates;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The distribution of one limit over the nodes, in proportion to their demand (adaptive capacity).
-/// A node gets more only after others have given it up, so the grants never exceed the limit. Not
-/// thread-safe.
+/// The distribution of one throughput limit over the nodes, in proportion to their demand (adaptive
+/// capacity). Not thread-safe.
+///
+/// A limit applies to a whole table, but each node enforces it alone, with its own token bucket.
+/// Equal parts would throttle a table whose requests go mostly to one node, long before it reaches
+/// its limit. So each heartbeat reports the node's demand, including the requests that it
+/// throttled, and the response grants the node a part of the limit.
+///
+/// A node has a *claim* from its first report until it has been silent for five seconds. The part
+/// that it should get depends on the total demand:
+///
+/// - From half of the limit upwards, its part is its fraction of the total demand.
+/// - Below that, the difference to half of the limit counts as further demand, spread evenly. Quiet
+///   nodes thus get a part too, and save up burst capacity.
+///
+/// Invariant: the granted parts add up to at most 1. A node's part changes only at its own
+/// heartbeat, and it can grow only into what the others have already given up. [CapacityShares]
+/// then raises tiny parts to a twentieth of an even share, so the nodes' rates together can exceed
+/// the limit by up to 5%.
+///
+/// Example: the limit is 1,000 units per second. Nodes A and B each report a demand of 400, and
+/// have half of it. A's demand rises to 1,200, so it should get three quarters, but B still holds
+/// half, and A stays at half. B's next heartbeat lowers B to a quarter. A's next heartbeat then
+/// raises A to three quarters.
 final class LimitShares {
     /// While demand is below this part of the limit, the difference is spread evenly, so that every
     /// node accumulates burst capacity.

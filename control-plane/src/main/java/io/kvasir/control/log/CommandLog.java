@@ -29,9 +29,35 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's single writer. It evaluates queued commands against the applied state and appends
-/// them as one entry (group commit). One entry is in flight at a time. The entry's stamp ensures
-/// that it applies to the state it was evaluated on, or not at all.
+/// The single writer of the control plane's Raft log, which turns commands into log entries.
+///
+/// A command such as "create this table" is valid only for the state that it was checked against.
+/// The leader evaluates it, and the log carries only the resulting records. Those records must not
+/// be applied to any other state, although leaders change and an append can time out and still
+/// commit. Each entry therefore carries an [EntryStamp]: the term, and the entry's number within
+/// that term. Replicas ignore an entry whose stamp is not the next one.
+///
+/// Up to 1,024 commands wait in a queue. The writer takes up to 256, evaluates each on the result
+/// of those before it, and appends their records as one entry (group commit). A batch that is too
+/// large for an entry is halved. Each command ends with one of these results:
+///
+/// - `Replied`: the command took effect or was rejected, as its reply says.
+/// - `NotLeader`: it had no effect, and may be sent again.
+/// - `Overloaded`: it had no effect, because the queue was full.
+/// - `Unknown`: it may have taken effect, or may yet.
+///
+/// Invariants:
+///
+/// - The writer waits for the result of one entry before it evaluates the next batch.
+/// - An entry is applied to the state that it was evaluated on, or not at all.
+/// - A reply that was evaluated on the state is sent only after its entry is applied. A batch that
+///   writes nothing passes a read barrier instead, so a deposed leader cannot reply from stale
+///   state.
+///
+/// Example: in term 5, eight entries have been applied. A command to create a table becomes the
+/// entry with stamp (5, 9). The append times out, and the caller gets `Unknown`. The next batch is
+/// evaluated on a state without the table, so it is stamped (5, 9) too. If the first entry commits
+/// after all, every replica ignores the second, and the second batch's callers get `NotLeader`.
 public final class CommandLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CommandLog.class);
     static final int WAITING_MAX = 1024;

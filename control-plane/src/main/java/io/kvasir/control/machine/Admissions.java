@@ -24,12 +24,14 @@ public final class Admissions {
     /// The registry must fit into one log entry.
     private static final int MACHINES_MAX = 500;
 
-    /// Removed machines are remembered only to tell them so.
+    /// The number of removed machines that stay in the registry. They stay only so that one that
+    /// comes back can learn of its removal.
     private static final int REMOVED_MAX = 100;
 
     private static final int PORT_MAX = 65_535;
 
-    /// Its router would reject signed requests from 15 minutes on.
+    /// How far a joining machine's clock may differ from the cluster's. At a difference of 15
+    /// minutes, the machine's router would reject correctly signed requests.
     static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
 
     private Admissions() {}

@@ -21,13 +21,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The machines as the leader sees them at one moment.
+/// The *fleet*: the machines of a `kvasir start` cluster, as the control plane's leader sees them
+/// at one moment. It combines the registry, the heartbeats and the control plane's Raft group.
 ///
 /// @param voters the ids in the control plane's Raft group
 /// @param running the ids of the control planes that respond, voters or not
 public record Fleet(
         Registry registry, ClusterSnapshot snapshot, List<String> voters, List<String> running) {
-    /// The number of machines from which data and votes are replicated.
+    /// Once this many machines are available, the cluster keeps this many copies of the data and
+    /// runs this many control planes. Until then it has one of each.
     static final int REPLICATED = 3;
 
     List<Machine> machines(Predicate<Machine> condition) {
@@ -75,13 +77,15 @@ public record Fleet(
         return Math.max(1, snapshot.state().replicationFactor());
     }
 
-    /// The control plane survives as many losses as the partitions.
+    /// The largest odd number that does not exceed the replication factor. With so many voters, the
+    /// control plane survives the loss of as many machines as a partition does.
     int votersWanted() {
         return (factor() - 1) | 1;
     }
 
-    /// The partitions that are assigned to the machine, or still have a member on it. One without a
-    /// leader may.
+    /// Counts the partitions that are assigned to the machine, or still have a member on it. The
+    /// members of a partition without a leader are unknown, so it counts as long as the machine's
+    /// node is registered.
     long replicas(Machine machine) {
         return snapshot.state().partitions().values().stream()
                 .filter(entry ->
@@ -137,7 +141,9 @@ public record Fleet(
         return Optional.empty();
     }
 
-    /// During a move, the assignment already lacks the source, and only a leader reports members.
+    /// Whether the machine may have a replica of a partition that has no leader to report its
+    /// members. The assignment alone cannot rule that out, because during a move it no longer names
+    /// the node that the replica is leaving.
     private boolean mayHold(Machine machine, PartitionEntry entry) {
         return entry.isOn(node(machine))
                 || factor() == 1
@@ -185,7 +191,8 @@ public record Fleet(
     }
 
     private void reject(String id, String reason) {
-        // A new leader knows little until the machines have reported.
+        // A new leader may be wrong until all machines have reported, so its rejection is one that
+        // callers retry.
         boolean isNew = snapshot.observed().isRecent(snapshot.nowNanos(), snapshot.silenceMax());
         throw new RequestFailedException(
                 isNew ? ErrorCode.UNAVAILABLE : ErrorCode.PRECONDITION_FAILED,

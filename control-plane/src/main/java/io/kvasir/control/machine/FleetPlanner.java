@@ -10,10 +10,44 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/// The planner of growth, of the control planes' replacement and of removals. Each step follows
-/// from the present state, so any leader can continue.
+/// The planner for the machines of `kvasir start`. It raises the replication factor, chooses the
+/// machines that run a control plane, and completes removals (decision 53).
+///
+/// No operator places these control planes, and changing them in the wrong order loses the quorum:
+/// a control plane that stops while it still has a vote counts as a failed voter. The planner
+/// therefore changes one thing at a time. It derives each step from the present [Fleet] and
+/// remembers nothing, so any leader can continue.
+///
+/// An *appointment* is the registry's instruction to a machine to run a control plane. It passes
+/// through these states:
+///
+/// - *Appointed*: the machine's agent starts a control plane in a new directory.
+/// - *Voting*: that control plane has responded, and was added to the Raft group.
+/// - *Retiring*: it is being removed from the Raft group. Afterwards the appointment is cleared,
+///   and the agent stops the control plane and deletes its directory.
+///
+/// A machine that is removed while it runs goes from `ACTIVE` to `LEAVING`, and its node is
+/// drained. It becomes `REMOVED`, which revokes its key, once it has neither replicas nor an
+/// appointment, or is dead.
+///
+/// Invariants:
+///
+/// - An appointment is cleared only after its control plane has lost its vote.
+/// - A voter that still runs is replaced by adding its successor first, unless seven control planes
+///   are appointed. A voter that is down is removed first, once its successor runs.
+/// - A group of one voter grows only when two more control planes run, because a group of two needs
+///   both voters for its quorum.
+/// - A key is revoked only if the control plane and every partition have a quorum without that
+///   machine.
+///
+/// Example: a third machine joins. The planner raises the replication factor to 3, appoints
+/// machine-2 and then machine-3, and gives each a vote once both control planes run. Later a fourth
+/// machine joins, and machine-2 dies. When its control plane has been silent for `repair-after`,
+/// machine-4 is appointed. As soon as that control plane runs, machine-2 retires and loses its
+/// vote, and then machine-4 gets one.
 public final class FleetPlanner {
-    /// One change. It outdates the other steps of its plan.
+    /// One change. After taking it, the caller must plan again: the other steps of the same plan
+    /// assume the state before it.
     public sealed interface Step {
         record Store(Registry registry, String reason) implements Step {}
 
@@ -22,7 +56,8 @@ public final class FleetPlanner {
         record Vote(String id, boolean adds) implements Step {}
     }
 
-    /// A control plane does not start with more peers.
+    /// The most machines that may be appointed at once. A control plane does not start with a
+    /// longer list of peers.
     private static final int APPOINTED_MAX = 7;
 
     private final Fleet fleet;
@@ -72,7 +107,8 @@ public final class FleetPlanner {
         List<Machine> ready = staying.stream().filter(fleet::runsControlPlane).toList();
         List<Machine> waiting = ready.stream().filter(each -> !fleet.votes(each)).toList();
         for (Machine each : fleet.machines(each -> isAppointed(each) && !stays(each))) {
-            // A voter that is down goes before its successor comes, which would raise the quorum.
+            // A voter that is down retires as soon as its successor runs, before that gets its
+            // vote. Adding the successor first would raise the quorum while a voter is missing.
             boolean isReplaced =
                     ready.size() - waiting.size() >= wanted
                             || (!fleet.runsControlPlane(each) && !waiting.isEmpty());
@@ -122,7 +158,8 @@ public final class FleetPlanner {
                 .ifPresent(each -> appoint(each, staying));
     }
 
-    /// At the limit, one predecessor goes first, once all earlier changes are complete.
+    /// Appoints a machine. If [#APPOINTED_MAX] are appointed already, it retires one of those that
+    /// are to be replaced instead, and only when no other change of voters is in progress.
     private void appoint(Machine machine, List<Machine> staying) {
         List<Machine> appointed = fleet.machines(each -> each.getAppointment() > 0);
         if (appointed.size() < APPOINTED_MAX) {

@@ -52,7 +52,8 @@ public final class JoinTokens {
     public static List<StoredRegistry.Token> valid(Registry registry, Instant now) {
         return registry.stored().getTokensList().stream()
                 .filter(each -> each.getExpiresMs() > now.toEpochMilli())
-                // A clock that was ahead must not prolong a token.
+                // A token that was created while the clock was far ahead would otherwise stay valid
+                // for that much longer.
                 .filter(each ->
                         each.getCreatedMs() < now.plus(Admissions.CLOCK_SKEW_MAX).toEpochMilli())
                 .toList();
@@ -75,7 +76,8 @@ public final class JoinTokens {
                         .setCluster(members.getCluster())
                         .setAuthority(authority(members))
                         .setSecret(ByteString.copyFrom(secret));
-        // A leaving machine may be the only one that can admit its successor.
+        // Leaving machines are contacts too, because one of them may be the only machine through
+        // which its replacement can join.
         fleet.machines(Fleet::isMember).stream()
                 .sorted(
                         Comparator.comparing(fleet::isAlive)

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 public final class MachineHealth {
     private MachineHealth() {}
 
-    /// The members' servers. The registry says which routers must exist, so sightings are dropped.
+    /// Returns the servers of the current members, with an empty entry for each member whose router
+    /// has not been seen. The registry says which routers must exist, so the routers that other
+    /// servers report having seen are ignored.
     public static Stream<CheckedServer> servers(Registry registry, List<CheckedServer> seen) {
         Set<String> members =
                 registry.machines().stream()

@@ -29,7 +29,33 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// A node's instructions for one partition: to hold a replica and, if it leads, how to change the
-/// group.
+/// group. The response to a heartbeat carries them.
+///
+/// The cluster state says only where a partition's replicas should be. Getting there takes steps on
+/// several nodes in a safe order, and any response can be lost. Assignments are therefore not
+/// stored or acknowledged. They are computed for each response from the desired replicas and the
+/// latest reports, and a node can follow the same assignment any number of times.
+///
+/// A replica passes through these stages:
+///
+/// - *Desired*: its node is told to hold it, and starts it. The group's leader is not yet told to
+///   add it.
+/// - *Running*: its node has reported it, so the leader is told to make it a member.
+/// - *Leaving*: it is no longer desired, but the leader still reports it as a member.
+/// - *Released*: it is neither desired nor a member, so its node may delete it.
+///
+/// Invariants:
+///
+/// - A replica is added to the group only after its node has reported it as running.
+/// - The member that it replaces stays until then, unless both are on the same node, which has lost
+///   its disk.
+/// - The group is not changed while its members are unknown, while the health of a desired
+///   replica's node is unknown, or while all desired replicas are corrupt.
+///
+/// Example: a partition is on nodes A, B and C, A leads it, and the planner moves C's replica to D.
+/// At first, A is told to keep the members A, B and C, while D starts an empty replica. Once D has
+/// reported that replica, A is told that the members are A, B and D. A adds D, which receives a
+/// snapshot, and then removes C. When A reports a group without C, the replica on C is released.
 ///
 /// @param members the group's next configuration; empty for no instruction
 /// @param dropped keyspaces of deleted tables and indexes, whose items must be removed
@@ -95,7 +121,9 @@ public record Assignment(
                             snapshot.group(entry.id()).map(GroupReport::leader),
                             members(snapshot, entry),
                             dropping.getOrDefault(entry.id(), List.of()),
-                            // A replacement may start from a replica that has missed any rules.
+                            // A partition that replaces one without a quorum is copied from a
+                            // survivor, which may have missed any change of rules. So it gets the
+                            // rules of all its tables.
                             entry.isReplacing()
                                     ? state.catalog().withRulesIn(entry.range())
                                     : changing.getOrDefault(entry.id(), List.of()),
@@ -123,7 +151,8 @@ public record Assignment(
                 });
     }
 
-    /// Empty until all nodes involved have reported. Otherwise a new control plane leader would
+    /// The members that the group's leader should aim for. Empty, which means no change, until the
+    /// nodes of all desired replicas have reported. Otherwise a new control plane leader would
     /// mistake a replica that has just joined for one that is not running yet, and remove it.
     private static List<ReplicaId> members(ClusterSnapshot snapshot, PartitionEntry entry) {
         boolean mayRunUnreported =

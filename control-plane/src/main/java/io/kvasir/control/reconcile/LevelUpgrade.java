@@ -37,8 +37,9 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
         return new LevelUpgrade(snapshot.state().level(), waitsFor);
     }
 
-    /// The command that raises a held level; empty while a server has not reported since the
-    /// request. A server that was just stopped for a rollback would still count as alive.
+    /// Returns the command that raises a held level, or empty until every server has reported after
+    /// the request. Earlier reports are not enough, because a server that was just stopped for a
+    /// rollback would still count as alive.
     ///
     /// @throws RequestFailedException if a server is older or silent
     public static Optional<Command> finalization(

@@ -25,8 +25,33 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The reconciliation loop. Each round takes a snapshot, runs the pure planning logic and submits
-/// its commands. The next round starts from scratch once those have ended, whatever their outcome.
+/// The loop in which the control plane's leader moves the cluster towards its desired state.
+///
+/// Moving a replica or splitting a partition takes from seconds to hours, and the leader can fail
+/// at any point of it. A leader that remembered its progress would lose that progress with its
+/// memory. Instead, each round compares the state in the log with the nodes' latest heartbeats, and
+/// derives the next commands from the difference.
+///
+/// On a follower the loop does nothing, and while a recovery is rebuilding the state it submits no
+/// commands. Otherwise a round takes one snapshot, and submits commands that:
+///
+/// 1. record work that the heartbeats show as finished ([Confirmations]);
+/// 2. repair tables whose rules no partition has ([LostRules]);
+/// 3. raise the cluster level, if all servers support a higher one ([LevelUpgrade]);
+/// 4. start new repairs, moves, splits and merges ([Planner]).
+///
+/// Invariants:
+///
+/// - Rounds do not overlap. The next one begins only when every command of this one has a result.
+/// - No command is retried as such. If it was rejected, or its outcome is unknown, the next round
+///   submits it again only if the new snapshot still calls for it.
+/// - The pause between rounds is 200 ms, or four times the planning time if that is longer. Until
+///   the first partitions exist, it is 25 ms.
+///
+/// Example: the planner requests a split of partition 4, which is at epoch 2. The partition splits,
+/// and the control plane's leader crashes before it learns of that. Its successor finds the pending
+/// split in the state, and epoch 3 in the heartbeat of the partition's leader. Its next round
+/// submits `FinishSplit`, as the old leader would have done.
 public final class Reconciler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
     private static final Duration PERIOD = Duration.ofMillis(200);

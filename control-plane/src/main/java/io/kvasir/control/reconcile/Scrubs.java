@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /// The relay of scrub reports and operators' requests to the partitions' leaders.
 public final class Scrubs {
-    /// Allows for many hourly retries, and for the other scrubs of the leader's node.
+    /// How long a scrub may stay incomplete before the cluster counts as degraded. That leaves time
+    /// for many hourly retries, and for the other scrubs that the leader's node has to run.
     private static final Duration INCOMPLETE_MAX = Duration.ofDays(1);
 
     private final Map<NodeId, Map<Long, ScrubReport>> reports = new HashMap<>();

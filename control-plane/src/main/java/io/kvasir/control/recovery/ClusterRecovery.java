@@ -36,8 +36,9 @@ import java.util.stream.Stream;
 /// @param finish the command that activates the state
 public record ClusterRecovery(
         RecoverClusterResponse findings, List<StateRecord> records, Command.FinishRecovery finish) {
-    /// Nodes and routers ignore versions below the last that they saw, and some may not have
-    /// reported.
+    /// How far the recovered state's version lies above the highest reported one. Nodes and routers
+    /// ignore versions below the last that they saw, and one that has not reported may have seen a
+    /// higher version than the others.
     private static final long VERSION_MARGIN = 1_000_000;
 
     /// Leaves room in a log entry for one more table of any size.
@@ -101,7 +102,8 @@ public record ClusterRecovery(
                 new Command.FinishRecovery(cluster, newest + VERSION_MARGIN));
     }
 
-    /// The partitions alone do not tell the factor while all of them are short of replicas.
+    /// Recovers the replication factor from the newest assignments. Counting the partitions'
+    /// replicas would give too low a factor if all of them are short of replicas.
     private static Optional<StateRecord> factor(HeartbeatRequest newest) {
         int factor = newest.getInventory().getAssignments().getReplicationFactor();
         return factor == 0

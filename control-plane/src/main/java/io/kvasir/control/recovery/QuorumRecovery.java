@@ -27,8 +27,38 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// The planner for partitions that have lost their quorum. Each is replaced by a partition with a
-/// new id, so that old replicas that return are members of another Raft group, which no map names.
+/// The planner for partitions that have lost their quorum, which runs only at an operator's request
+/// (decision 43).
+///
+/// Without a majority of its replicas, a Raft group can neither elect a leader nor change its
+/// members. Forcing a smaller membership on a survivor would be unsafe: if two of the missing
+/// replicas returned, they would elect a second leader for the same partition. The partition is
+/// therefore replaced by one with a new id. Old replicas that return are members of another Raft
+/// group, which no map names.
+///
+/// A recovery has these steps:
+///
+/// 1. [#committedChanges] finds splits and merges that the survivors have applied, but that no
+///    leader is left to report. Recording them first gives each partition its true range.
+/// 2. [#obstacle] checks that the quorum is really lost.
+/// 3. [#propose] chooses the survivor that loses the least data. If there is none, it looks for a
+///    replica of the partition from which this one was split or copied. Failing that, the
+///    replacement starts empty.
+/// 4. The chosen node copies its store, applies its whole log, and starts a group with one member.
+///    Ordinary repair adds the other replicas.
+///
+/// Invariants:
+///
+/// - A partition is replaced only if no sound replica leads it, and at least half of its members
+///   are dead, lost, corrupt or empty.
+/// - Nodes keep the old replicas while a replacement may still have to be copied from them
+///   ([#isSource]).
+///
+/// Example: partition 7 is on nodes A, B and C, and A and B are dead. C's log ends at entry 120,
+/// but C knows only that entries up to 118 have committed. Partition 12 replaces it, from C's
+/// replica with all 120 entries, because the last two may have been acknowledged too. Any later
+/// write that only A and B had is lost. If A returns, it deletes its replica of partition 7 once
+/// partition 12 has a leader.
 public final class QuorumRecovery {
     /// Raft's order of logs.
     private static final Comparator<Survivor> BY_LOG =
@@ -109,7 +139,9 @@ public final class QuorumRecovery {
                 : Optional.empty();
     }
 
-    /// A damaged leader can hand over only to a follower that has caught up, and sends no snapshot.
+    /// Whether a sound replica leads or has a leader. A damaged leader does not count for a replica
+    /// that lags behind it: it sends no snapshot, and can hand over only to a follower that has
+    /// caught up.
     private boolean isServed(Survivor sound) {
         boolean stranded =
                 of(sound.partition()).stream()
@@ -217,7 +249,8 @@ public final class QuorumRecovery {
                         snapshot.now()));
     }
 
-    /// The replica that loses least, counting a log entry that it lacks like an unreadable record.
+    /// Returns the survivor that loses the least data. Each log entry that it lacks, compared with
+    /// the most recent survivor, counts as much as one unreadable record.
     private static Optional<Survivor> best(List<Survivor> candidates) {
         long newest =
                 candidates.stream()
@@ -250,8 +283,9 @@ public final class QuorumRecovery {
         return salvage.build();
     }
 
-    /// A replica that has yet to apply the split, or the source of a replacement that never
-    /// started.
+    /// Returns the survivors of the partition's origin that still hold its keys. They are replicas
+    /// of the parent that have not completed the split, or the source of an earlier replacement
+    /// that never started.
     private List<Survivor> ofParent(PartitionEntry entry) {
         return entry.origin().stream()
                 .flatMap(origin -> of(origin.parent()).stream())
@@ -271,8 +305,9 @@ public final class QuorumRecovery {
                                 "no running node can take a replica"));
     }
 
-    /// Whether a damaged replica that the map lacks is needless. A recovered map may lack it only
-    /// because its keys were unknown.
+    /// Whether the group of every partition in the map has been reported by a leader. Only then is
+    /// it safe to give up a damaged replica that the map does not list: a recovered map may omit it
+    /// just because its key range was unknown.
     public static boolean servesAllKeys(ClusterSnapshot snapshot) {
         return snapshot.state().partitions().keySet().stream()
                 .allMatch(each -> snapshot.group(each).isPresent());

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 final class RecoveredPartitions {
     private static final String REASON = "begun before the control plane was recovered";
 
-    /// Exceeds the ids that only missing nodes can know.
+    /// How far new partition ids lie above the highest reported one. A node that has not reported
+    /// may hold partitions with higher ids, which must not be reused.
     private static final long ID_MARGIN = 1_000;
 
     private final SortedMap<PartitionId, List<Survivor>> survivors;
@@ -96,7 +97,9 @@ final class RecoveredPartitions {
         lastId = Math.max(lastId, id + ID_MARGIN);
     }
 
-    /// Where ranges overlap, the loser was merged away or has not applied a split.
+    /// Orders replicas by how much their range can be trusted, the least first. If the ranges of
+    /// two partitions overlap, the less trusted one is out of date: it was merged away, or has not
+    /// applied a split yet.
     private Comparator<Survivor> byAuthority() {
         return Comparator.comparing(this::hasLeader)
                 .thenComparing(each -> !each.report().hasSeal())
@@ -283,7 +286,8 @@ final class RecoveredPartitions {
                                 REASON));
     }
 
-    /// An unfinished merge is abandoned. It may still commit first; the left leader reports which.
+    /// Records an unfinished merge as abandoned. It may still commit before the nodes learn of
+    /// that, so the report of the left partition's leader decides how it has ended.
     private Optional<MergeEntry> merge(PartitionEntry left) {
         return Optional.ofNullable(left.range().end())
                 .map(byStart::get)

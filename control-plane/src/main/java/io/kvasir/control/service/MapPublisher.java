@@ -27,12 +27,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The publisher of partition map updates. It keeps no queues, only the last view sent to each
-/// watcher; a slow watcher gets a larger delta once it is ready. A fixed pause between rounds
-/// coalesces changes.
+/// The publisher of the partition map, which streams it from the control plane's leader to the
+/// routers that watch it (decision 14).
 ///
-/// Its work is bounded however many watchers connect at once: full maps are rate-limited, deltas
-/// are computed from only a few views, and each update is encoded once for all.
+/// After a deployment or a network outage, all routers reconnect at once, and each needs the full
+/// map. Serving them as they ask would overload the control plane when the cluster needs it most,
+/// and a queue of updates for a stalled router would grow without limit. So the publisher keeps no
+/// such queue. For each watcher it remembers only the view of the map that it sent last.
+///
+/// A watcher is in one of three states:
+///
+/// - *Waiting* for a full map, which [FullMapScheduler] hands out in turns. It gets no deltas.
+/// - *Following*: each round sends it the delta from its last view to the current one. It also gets
+///   the full map again, at most every 30 s, which repairs anything that it may have missed.
+/// - *Stalled*: its stream accepts no more data, so rounds skip it. Afterwards it gets one larger
+///   delta, or waits for a full map if the round has already computed deltas from four other views.
+///
+/// Invariants:
+///
+/// - Full maps take at most 16 MB/s on average, for all watchers together.
+/// - A round encodes each update once, however many watchers receive it. Rounds are at least 20 ms
+///   apart, so that changes in quick succession share a delta.
+/// - A watcher never receives an older version of the state than it already has.
+/// - All streams end when this control plane stops leading, the voters change or a recovery begins.
+///
+/// Example: 1,000 routers restart, and the full map has 1 MB. Sixteen routers per second receive
+/// it, in order of arrival, so the last one waits for about a minute. If a partition splits
+/// meanwhile, the routers that already have the map get a delta, and the others find the split in
+/// their full map.
 public final class MapPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MapPublisher.class);
     static final int WATCHERS_MAX = 10_000;
@@ -285,7 +307,9 @@ public final class MapPublisher implements AutoCloseable {
         }
     }
 
-    /// Never returns an older version than `now`, which a watcher may already have.
+    /// Returns the last encoding of the full map if it is still usable, or else a new one. Its
+    /// state version is always the current one, because a watcher may have received that by a delta
+    /// and must not go back.
     private FullMap renewed(
             @Nullable FullMap last, MapView now, long nowNanos, Supplier<MapUpdate> update) {
         return last != null && last.serves(now, nowNanos)

@@ -22,12 +22,36 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The planner that replaces lost and corrupt replicas in two steps, chosen from the observed
-/// membership. First it removes a replica whose node came back with another storage id: its votes
-/// are lost, so it must not vote again under the same name. A corrupt replica is removed once
-/// enough others are caught up, and its node then deletes it. Second, once the leader reports the
-/// removal, it adds a new replica. If the group is already short of replicas, the new one is added
-/// first.
+/// The planner that replaces lost and corrupt replicas, and adds replicas to partitions that have
+/// too few. Replicas on nodes that are merely silent are left to [NodeEvacuation].
+///
+/// A replica is *lost* if its node has come back with another storage id, that is, with an empty
+/// disk. It has forgotten its log and its votes, so it must never vote again under the same
+/// identity. A *corrupt* replica still has its log, and may hold entries that the others lack.
+///
+/// A repair takes two commands. No progress is stored: each round finds the partition in one of
+/// these states.
+///
+/// - It has a lost replica, which is removed from the assignment.
+/// - It has a corrupt replica, which is removed once the others have caught up. Its node then
+///   deletes it. If the partition is also short of replicas, and a node can take one, the new one
+///   is added first.
+/// - It has too few replicas, and its leader reports other members than the assigned ones. The
+///   planner waits for that change to finish.
+/// - It has too few replicas, and the members are the assigned ones. One replica is added,
+///   preferably in a zone that has none.
+///
+/// Invariants:
+///
+/// - Nothing changes in a partition that is forming, is being merged or has no ready leader.
+/// - The last replica of a partition is never removed.
+/// - A corrupt replica is removed only if all the others have caught up, or if sound replicas that
+///   follow the leader are a majority.
+///
+/// Example: a partition is on nodes A, B and C, and C returns with a new disk. The planner assigns
+/// the partition to A and B, and the leader removes C's old replica from the group. Once the leader
+/// reports just A and B, the planner adds a third replica. That may be on C again, under its new
+/// storage id.
 public final class ReplicaRepair {
     private final Overview overview;
     private final PlacementLimits limits;
@@ -129,7 +153,8 @@ public final class ReplicaRepair {
         return Optional.empty();
     }
 
-    /// One that still follows its leader comes last, because the quorum may need it.
+    /// Returns the corrupt replica to remove first. One that still follows its leader is chosen
+    /// last, because the quorum may need it.
     private Optional<ReplicaId> firstCorrupt(PartitionView seen) {
         Optional<ReplicaId> following = Optional.empty();
         for (ReplicaId replica : seen.entry().replicas()) {
@@ -252,7 +277,8 @@ public final class ReplicaRepair {
         return targets.take(zone -> !zones.contains(zone), _ -> true, mayHold(entry));
     }
 
-    /// Includes nodes that are not upgraded yet: one that lost its disk must be refilled.
+    /// The nodes that may get the new replica. They include nodes that still run an older release,
+    /// because such a node must get its replicas back after it has lost its disk.
     private Predicate<Node> mayHold(PartitionEntry entry) {
         return node -> overview.mayRestoreTo(node.id(), entry);
     }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// The planner for splits of partitions that are too large or too busy, or that warm throughput
 /// calls for. Each node splits one partition at a time.
 public final class SplitPlanner {
-    /// After a split, its nodes get one `split-settle` for each such amount in a half, to recount
-    /// the items and delete the other half's TTL records. A further split would inherit those
-    /// records.
+    /// After a split, the nodes recount each half's items and delete the other half's TTL records.
+    /// They get one `split-settle` period for each [#SETTLED_BYTES] of a half before another large
+    /// split, which would inherit the records that are not deleted yet.
     private static final long SETTLED_BYTES = SplitSize.BYTES_MIN / 4;
 
     private static final long SETTLE_PERIODS_MAX = 180;
@@ -208,7 +208,8 @@ public final class SplitPlanner {
                 && cause(leader, PartitionLoad.of(leader.load()), relieves) == null) {
             return "its leader serves too few of the reads to choose a split key";
         }
-        // Such a split would only add cost: more logs mean fewer writes per entry.
+        // Without idle processors, a split cannot raise throughput. It would only add cost, because
+        // more logs mean fewer writes per entry.
         if (cause.byLoad() && !relieves && idlestCpuLoad > Saturation.SPARE) {
             return String.format(
                     Locale.ROOT,
