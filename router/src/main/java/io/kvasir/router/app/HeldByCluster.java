@@ -46,8 +46,10 @@ final class HeldByCluster {
     private final ClusterUsers users = new ClusterUsers();
     private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
 
-    /// Advances only while the archive is the one that the cluster wants: the former may have
-    /// leaked.
+    /// The configuration that may be copied to the backup archive, with the users' secrets. It is
+    /// updated only while this router has applied the cluster's `archives` setting. An operator may
+    /// have changed that setting because the old archive or its key has leaked, and a router that
+    /// still uses the old archive must not write new secrets to it.
     private volatile ClusterConfig archivable = ClusterConfig.getDefaultInstance();
 
     /// Blocks as [ConfigFollower#open] does.
@@ -74,8 +76,10 @@ final class HeldByCluster {
         return new ConfigFile(Path.of(mapCache + ".config"));
     }
 
-    /// The directory of the map is a router's data directory, and under `kvasir start` its
-    /// machine's. `/proc` has the environment, and links to all open files.
+    /// The paths that the cluster's settings and users must not refer to, because they hold this
+    /// router's secrets. They include the directory of the map cache, which is the router's data
+    /// directory, or the whole machine's under `kvasir start`. They also include `/proc`, which
+    /// exposes the environment and links to all open files.
     private static PrivateFiles privateFiles(RouterConfig own, Path mapCache) {
         return new PrivateFiles(
                 Stream.of(
@@ -90,7 +94,8 @@ final class HeldByCluster {
                         .toList());
     }
 
-    /// The router's own setting may name any directory.
+    /// Returns the paths that these archives must not use. There are none if the archives come from
+    /// the router's own settings, which its operator controls.
     private PrivateFiles excludedFrom(List<String> archives) {
         return archives.equals(own.jobs().archives()) ? PrivateFiles.NONE : privateFiles;
     }
@@ -111,8 +116,9 @@ final class HeldByCluster {
         return settings.current();
     }
 
-    /// A local key that a user has too is dropped, so that no change can keep a router from
-    /// starting.
+    /// Combines the cluster's users with the keys of the router's `dynamodb-credentials` file. A
+    /// key id that is in both is ignored in the file instead of causing an error. Otherwise a
+    /// change of the cluster's users could keep a router from starting.
     Principals principals(Map<String, String> localKeys) {
         Map<String, String> kept = new HashMap<>(localKeys);
         if (kept.keySet().removeAll(users.current().secrets().keySet())) {

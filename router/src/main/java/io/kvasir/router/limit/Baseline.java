@@ -9,7 +9,8 @@ final class Baseline {
     /// The weight of one interval in the averages.
     private static final double WEIGHT = 1.0 / 8;
 
-    /// The most intervals that a request of a rarely used table stands for.
+    /// The samples of a rarely used table also count for the idle intervals before them, so that
+    /// its averages adapt as quickly as others. They count for at most this many intervals.
     private static final int INTERVALS_MAX = 4;
 
     /// Beside a busy table, the averages can only fall, and only at this fraction of the pace.
@@ -69,7 +70,8 @@ final class Baseline {
         return Math.max(0, excessNanos);
     }
 
-    /// The intervals that the latest requests stand for.
+    /// The number of intervals that the latest samples count for: their own, and the idle ones
+    /// before it, up to [#INTERVALS_MAX].
     int intervals() {
         return intervals;
     }

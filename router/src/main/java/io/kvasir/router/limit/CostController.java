@@ -2,23 +2,55 @@ package io.kvasir.router.limit;
 
 import java.util.concurrent.TimeUnit;
 
-/// The feedback controller that sizes the [CostWindows].
+/// The feedback controller that decides how many bytes of large requests, such as scans, the
+/// [CostWindows] let be in flight. Not thread-safe.
 ///
-/// When small requests are slow beside large ones, it first measures both without a window, as a
-/// *reference*. It then shrinks the window until the small ones are fast again, or the large ones
-/// are down to [#SHARE] of their throughput. Not thread-safe.
+/// Large requests fill the queues of the nodes, and a small request waits behind them. Holding
+/// large ones back in the router shortens that wait. Holding back too many wastes capacity, and the
+/// right amount depends on the cluster, so it is found by measuring. The controller is called after
+/// each [Round] of about 0.2 to 2 s. No field names its state, which is one of these:
+///
+/// - *Unlimited* (the window is infinite): small requests are fast, or no large ones compete with
+///   them.
+/// - *Measuring* (`slowRounds` is counting): small requests are slower than normal by a quarter,
+///   plus an eighth of the tolerated delay. After four such rounds in a row, the last three become
+///   the *reference*: the throughput and latencies without a window.
+/// - *Limiting* (the window is finite): it starts at 80% of the bytes that were in flight. It
+///   shrinks until small requests are nearly as fast as normal, or large ones are down to 80% of
+///   their throughput. It grows if they fall below that, or if many of them could not wait.
+/// - *Probing* (`isProbing`): after every 24 rounds of limiting, the window doubles for one round,
+///   to notice that the cluster has gained capacity. If throughput exceeds the unlimited one by a
+///   quarter, the probe is repeated, and a second success lifts the window.
+///
+/// Invariants:
+///
+/// - A round of limiting shrinks the window by at most a third, grows it by at most a quarter, and
+///   leaves it at 16 KB or more.
+/// - A window must help. It is lifted after eight rounds in a row in which the latencies of both
+///   sizes were not a fifth below the reference. If it never helped, the slow latency becomes the
+///   normal one for a while, so a slow disk cannot keep scans throttled.
+/// - A window is also lifted when the contention ends, when it is half empty, when throughput has
+///   doubled, or when its reference is five minutes old.
+///
+/// Example: the tolerated delay is 20 ms. Eight scans of 1 MB are in flight, and gets take 24 ms
+/// instead of 1 ms. After four rounds the window starts at 6.4 MB. While the scans keep over 95% of
+/// their throughput, it falls by a third per round, to 4.3, 2.8 and 1.9 MB. It stops falling when
+/// gets take 1.6 ms, which is normal plus 1/32 of the tolerated delay, or when the scans are down
+/// to 80%.
 final class CostController {
     private static final double SHARE = 0.8;
 
-    /// Above this share of the throughput, the window has only shortened queues so far.
+    /// While large requests keep more than this share of their throughput, the window has only
+    /// shortened queues, and may shrink at the full pace.
     private static final double FULL_SHARE = 0.95;
 
     private static final double SHRINK = 2.0 / 3;
     private static final double GROWTH = 1.25;
     private static final double BYTES_MIN = 16 * 1024;
 
-    /// The fractions of the tolerated delay at which a window starts, and at which it aims. They
-    /// apply to a typical request, and the slowest take many times as long.
+    /// The extra delay of small requests at which a window starts, and the one at which it aims, as
+    /// fractions of the tolerated delay. They are small because they apply to a typical request,
+    /// and the slowest requests take many times as long.
     private static final double START_DELAY = 1.0 / 8;
 
     private static final double TARGET_DELAY = 1.0 / 32;
@@ -35,7 +67,9 @@ final class CostController {
     /// The weight of one round in the averages.
     private static final double WEIGHT = 1.0 / 4;
 
-    /// Beside large requests the normal latency decays, so a failed trial is eventually repeated.
+    /// While large requests compete without a window, the normal latency decays with this
+    /// half-life. A slow latency that was accepted as normal thus counts as slow again eventually,
+    /// and a window is tried once more.
     private static final double NORMAL_HALF_LIFE_NANOS = 60e9;
 
     private static final long REFERENCE_AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
@@ -72,7 +106,8 @@ final class CostController {
 
     void endRound(Round round) {
         if (round.hasSmall() && (!round.isContended() || round.smallNanos() < normalNanos)) {
-            // Large requests that have not ended yet may have slowed this round.
+            // Large requests count only in the round in which they end, so they may have slowed
+            // this one unnoticed. The cap limits how far that raises the normal latency.
             normalNanos += WEIGHT * (Math.min(round.smallNanos(), 2 * targetNanos()) - normalNanos);
         }
         if (!round.isContended()) {
@@ -132,8 +167,9 @@ final class CostController {
         }
     }
 
-    /// Lifts a window that does not help, is half empty, or whose reference is out of date. One
-    /// that shortens a shared queue speeds up the requests of both sizes.
+    /// Lifts a window that does not help, is half empty, or whose reference is out of date. A
+    /// window helps only if requests of both sizes have become faster, because that is what happens
+    /// when a queue that they share gets shorter.
     private void review(Round round) {
         boolean isUseful =
                 SIGNIFICANT * round.smallNanos() < reference.smallNanos()

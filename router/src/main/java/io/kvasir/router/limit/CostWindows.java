@@ -181,8 +181,10 @@ final class CostWindows {
             }
         }
 
-        /// The last request to enter usually exceeds the window. Bytes are held for longer in that
-        /// proportion, so the window holds on average, even if it is smaller than one request.
+        /// Ends a request. A request starts whenever the window is not full, so the last one to
+        /// start usually overshoots it. To make up for that while others wait, this request's bytes
+        /// are released only after a pause in proportion to the overshoot. The window then holds on
+        /// average, even if it is smaller than one request.
         void leave(long cost, long latencyNanos) {
             inFlight--;
             if (waiting.isEmpty()) {

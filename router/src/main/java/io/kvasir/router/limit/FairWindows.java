@@ -27,9 +27,38 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A window on each table's requests in flight, which is small only while a busy table delays a
-/// light one (decision 48). Requests above the window wait in their table's queue, where they delay
-/// no other table. Large requests first pass the [CostWindows]. Thread-safe.
+/// The limit on each table's requests in flight, called the *window*, which keeps a busy table from
+/// delaying the others (decision 48). Large requests first pass the [CostWindows]. Thread-safe.
+///
+/// A table with thousands of requests in flight fills every queue on the way to the disks, and
+/// other tables wait behind them. With a window, the excess waits in the table's own queue in the
+/// router, where it delays no other table. A fixed window would either be too large to help a small
+/// cluster or cripple a large or distant one, so it is found by feedback.
+///
+/// A table is *light* while another has more than 16 requests in flight or waiting, and more than
+/// twice as many as itself. Each table's normal latency is kept in a [Baseline]. Every 50 ms the
+/// window is set again, and is in one of these states:
+///
+/// - *Unlimited*: no light table is slower than normal by more than the tolerated delay.
+/// - *Adjusting*: each light table asks for a smaller window if its extra delay is above a quarter
+///   of the tolerated one, and for a larger one if it is below. The smallest request wins.
+/// - *Held*: no table has asked for a window, for example because the light ones are idle. The
+///   window stays as it is for two seconds, in case one returns, and is then lifted.
+///
+/// A window is also lifted once it is more than twice the demand of the busiest table.
+///
+/// Invariants:
+///
+/// - The same window applies to all tables, so busy ones get equal shares.
+/// - A light table never asks for less than 16, or less than twice what its own requests need at
+///   their normal latency.
+/// - A table's waiting requests start in order of arrival. One leaves the queue without starting
+///   only if its deadline passes, its client is gone, or [RequestLimit] needs its place.
+///
+/// Example: the tolerated delay is 20 ms, so the target is 5 ms. An import has 2,000 requests in
+/// flight, and another table's gets become 30 ms slower, which is six times the target. The window
+/// starts at 2,000 divided by 1.25 to the power of five, about 650. It keeps shrinking until the
+/// gets are only 5 ms slower than normal. When the import ends, the window is lifted.
 public final class FairWindows {
     static final int WINDOW_MIN = 16;
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -43,7 +72,8 @@ public final class FairWindows {
     /// The window's growth in an interval without delay.
     private static final double GROWTH = 1.25;
 
-    /// How long the window stays as it is for the next request of a light table.
+    /// The number of intervals for which the window is kept while no light table completes a
+    /// request, so that a rarely used table is still protected at its next one.
     private static final int HELD_INTERVALS_MAX = 40;
 
     /// Clients choose table names, so idle tables are forgotten above this count.
@@ -282,9 +312,9 @@ public final class FairWindows {
             return load;
         }
 
-        /// Returns the window that this table needs the busiest other one to have; infinite for
-        /// any. A table is light if the other has twice its demand. It asks for no window that
-        /// would hold back its own requests at their normal latency.
+        /// Returns the window that this table asks for, to be protected from the busiest other
+        /// table. Infinite if it needs none, as when it is not light. It never asks for a window
+        /// that would hold back its own requests at their normal latency.
         synchronized double windowBeside(Load own, Load other) {
             boolean isLight = other.demand > Math.max(WINDOW_MIN, 2 * own.demand);
             double normalBusyNanos =
@@ -292,7 +322,9 @@ public final class FairWindows {
             double floor = Math.max(WINDOW_MIN, Math.ceil(2 * normalBusyNanos / INTERVAL_NANOS));
             double factor = Double.POSITIVE_INFINITY;
             for (Baseline baseline : baselines.values()) {
-                // The floor varies with the table's rate, so a window near it is as good.
+                // The other table disturbs this one only if it has clearly more in flight than the
+                // floor. The floor varies with this table's rate, so a window that has shrunk all
+                // the way is often slightly above it.
                 baseline.endInterval(isLight && other.inFlight > GROWTH * floor);
                 factor = Math.min(factor, factor(baseline));
             }

@@ -32,8 +32,9 @@ public final class RequestLimit {
     /// A connection with no more requests in flight is always read.
     static final int UNPAUSED_REQUESTS_MAX = 64;
 
-    /// A longer pause means that the router's requests are stalled, as without a leader.
-    /// Connections are then read on, because their other tables may be served.
+    /// The longest that a connection is paused. If no capacity has become free by then, the
+    /// router's requests are stalled, for example on a partition without a leader. Reading then
+    /// resumes, because the connections may also carry requests for tables that can be served.
     static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
     private static final CompletableFuture<Boolean> NOW = CompletableFuture.completedFuture(true);
