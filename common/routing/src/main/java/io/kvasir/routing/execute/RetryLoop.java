@@ -13,8 +13,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The retry loop of every request to a partition. A subclass finds the partition, builds the
-/// request and handles the response. A loop has one attempt in flight at a time, so its state needs
-/// no lock.
+/// request and handles the response.
+///
+/// Leaders change and partitions split all the time, so the cached map is often slightly wrong, and
+/// clients should not notice that. But retries must not swamp a cluster that is already slow, or
+/// apply a write twice. Each attempt looks at the map again, and a failed one leads to one of three
+/// things:
+///
+/// - *An immediate retry*, if the failure has revealed a better target, such as the new leader. A
+///   request gets at most two of those, so nodes that point at each other cause no storm.
+/// - *A retry after a pause*, for other transient failures. By default, the pause starts at up to 5
+///   ms and doubles to at most 250 ms, unless the node asks for a longer one.
+/// - *The end of the request*, if [#mayRetry] forbids a retry, if the deadline would pass during
+///   the pause, or if an internal error follows three earlier pauses.
+///
+/// Invariants:
+///
+/// - A loop has one attempt in flight at a time, so its state needs no lock, although it runs on
+///   whichever thread delivers a response or a timer.
+/// - [RetryRules] lets a write with an unknown outcome be resent only if it cannot be applied
+///   twice.
+/// - An exception in a subclass ends the request with an internal error, instead of leaving it
+///   without a response.
+///
+/// Example: a strong read goes to node A, which has crashed. After a pause of 2.5 to 5 ms, the loop
+/// tries another replica, on node B. B responds that C is the leader now, which corrects the map,
+/// and the third attempt goes to C at once. Had no leader been elected by the deadline, the caller
+/// would have got `UNAVAILABLE`.
 public abstract class RetryLoop {
     private static final Attempt.Failed<?> NO_MAP =
             new Attempt.Failed<>(
@@ -100,7 +125,8 @@ public abstract class RetryLoop {
         if (pauseNanos == RetrySchedule.GIVE_UP) {
             fail(schedule.ended(failure));
         } else if (!mayRetry(failure)) {
-            // Unchanged: a transaction's coordinator chooses its next step by the code.
+            // The error code is passed on as it is, not mapped to UNAVAILABLE, because a
+            // transaction's coordinator chooses its next step by it.
             fail(failure);
         } else if (pauseNanos == 0) {
             attempt();

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/// The prepare phase of one attempt, in rounds of descending keys. The items in the record's
-/// partition come last, so the commit can take them along.
+/// The prepare phase of one attempt, which locks the items in rounds, from the highest key down.
+/// All transactions wait for locks in that order, so they cannot deadlock. The items in the
+/// record's partition have the lowest keys and come last. They usually need no locks, because the
+/// commit step evaluates and writes them itself.
 final class PreparePhase {
     private final TransactionId id;
     private final Predicate<List<Bytes>> areTogether;
@@ -26,7 +28,8 @@ final class PreparePhase {
     private final List<Integer> indexes;
     private final StepOutcome[] outcomes;
 
-    /// The number of leading parts that the commit cannot take along; at least 1.
+    /// The number of parts, from the start of the list, that must be locked; at least 1. The commit
+    /// step writes the others.
     private final int toLock;
 
     private int responded;

@@ -9,9 +9,30 @@ import io.kvasir.routing.transaction.Protocol.Done;
 import java.util.List;
 import java.util.function.Function;
 
-/// The protocol for snapshot reads. It reads all items strongly twice, one pass after the other. If
-/// nothing changed, the values all held at a moment between the passes. Locks do not matter,
-/// because a strong read applies the transactions that committed before it.
+/// The protocol that reads several items as they all were at one moment, for `TransactGetItems`.
+///
+/// Strong reads of two items happen at slightly different times, so they can see one item before a
+/// transaction and the other after it. Locking the items would prevent that, but would turn every
+/// read into a write. Instead, an attempt reads all items twice:
+///
+/// 1. The first pass reads all items strongly. For a single item, that is enough.
+/// 2. The second pass begins when the first has ended, and reads them again.
+/// 3. If no item has changed, the values are returned. Otherwise the attempt is repeated after a
+///    pause. After ten attempts, or at the deadline, the read fails with a conflict.
+///
+/// Invariants:
+///
+/// - An item that is the same in both passes had that value all the time in between. All values
+///   therefore held together at the moment when the first pass ended.
+/// - An absent item has no version, and may have been created and deleted between the passes. It
+///   counts as unchanged only if the same partition responded twice and reports no delete that
+///   could have been this item's.
+/// - Locks need no handling here, because a strong read applies every transaction that committed
+///   before it.
+///
+/// Example: accounts A and Z hold 100 and 0, and a transfer of 30 commits during the first pass,
+/// which sees 100 and 30. The second pass sees 70 and 30. A has changed, so the attempt is
+/// discarded. The next one sees 70 and 30 twice, and returns that.
 public final class SnapshotReads {
     static final int ATTEMPTS_MAX = 10;
 
@@ -48,8 +69,9 @@ public final class SnapshotReads {
                                                         : again(keys, number)));
     }
 
-    /// A snapshot is throttled at its start or not at all. Otherwise one that empties a table's
-    /// token bucket could never complete.
+    /// Sets how a pass is admitted by throughput limits. Only the first pass can be throttled.
+    /// Otherwise a first pass that empties a table's token bucket would always have its second pass
+    /// rejected.
     private static List<KeyRead> with(List<KeyRead> keys, ReadAdmission admission) {
         return keys.stream().map(key -> key.with(admission)).toList();
     }

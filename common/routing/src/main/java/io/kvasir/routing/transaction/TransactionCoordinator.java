@@ -26,8 +26,48 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// The transaction coordinator. It uses one log entry if the items share a partition, and otherwise
-/// two-phase commit with a transaction record.
+/// The coordinator of write transactions, which changes items in any partitions atomically
+/// (decisions 10 and 45).
+///
+/// Each partition has its own log, so no single entry can change items in two of them. The
+/// coordinator can also crash between any two messages. It therefore holds nothing that others
+/// need: the outcome is decided by the *transaction record*, which is stored beside the item with
+/// the lowest key. Any process can finish or abort the transaction from that record
+/// ([TransactionRecovery]).
+///
+/// If one partition holds all items and they take at most 800 KB, a single *execute* step writes
+/// them and the record in one log entry, without locks. Otherwise an attempt uses two-phase commit:
+///
+/// 1. *Begin* stores the record as `PENDING`. At the same time, *prepare* checks the conditions in
+///    the other partitions, and locks each item together with its new value ([PreparePhase]).
+/// 2. *Commit* evaluates the items in the record's partition, and writes them in the same entry
+///    that sets the record to `COMMITTED`. This entry is the commit point, and the caller now gets
+///    its response. If those items had to be locked too, a *decide* step only sets the record.
+/// 3. In the background, *resolve* applies the locked values and removes the locks, and *finish*
+///    lets the record expire.
+///
+/// If a step is rejected, the record becomes `ABORTED` and the locks are released. A failed
+/// condition then cancels the transaction. A conflict or a transient failure leads to another
+/// attempt, with a higher number. There are at most eight attempts, unless a stalled lock is in the
+/// way, and the [RetryBudget] can end them earlier.
+///
+/// Invariants:
+///
+/// - The coordinator decides to commit only if every prepare was accepted, and only within 60 s of
+///   the attempt's start.
+/// - Once a commit may have been evaluated, the locks are released only after the record has shown
+///   the outcome.
+/// - If an attempt may have taken effect and the record cannot be read, the outcome is reported as
+///   unknown, never as a failure.
+/// - A retry with the same client request token and items finds the same record, so the transaction
+///   takes effect at most once while that record is kept.
+///
+/// Example: a transfer changes account A in partition 1 and account Z in partition 2. The
+/// coordinator sends begin to partition 1 and prepare to partition 2, which locks Z. It then sends
+/// commit to partition 1, but gets no response. It cannot just release Z, because A may have been
+/// changed. So it asks partition 1 to abort the record. If the reply says `COMMITTED`, it reports
+/// success and resolves Z. If it says `ABORTED`, it releases Z and tries again. Without a reply,
+/// the outcome is unknown, and recovery later resolves Z.
 public final class TransactionCoordinator {
     /// How long after its start an attempt may still be committed. Records are kept many times
     /// longer.
@@ -117,8 +157,10 @@ public final class TransactionCoordinator {
                 : rejected(state.certain(), id, responses);
     }
 
-    /// The items are no longer in one partition, or they exceed one entry. The size of the old
-    /// images that streams record is not known here.
+    /// Whether a step that writes several items in one entry has failed in a way that locking all
+    /// of them avoids: they are no longer in one partition, or they exceed one entry. The
+    /// coordinator cannot rule out the latter in advance, because the entry also holds the old
+    /// images that streams record.
     private static boolean isForTwoPhases(ErrorCode code) {
         return code == ErrorCode.WRONG_PARTITION || code == ErrorCode.LIMIT_EXCEEDED;
     }
@@ -198,7 +240,8 @@ public final class TransactionCoordinator {
     private Protocol<TransactionOutcome> afterFailure(
             CoordinatorState state, TransactionId id, RequestFailure failure) {
         TransactionOutcome outcome = withoutEffect(failure, false);
-        // Each attempt writes log entries, so the caller backs off from a throughput limit.
+        // A throughput limit is not retried here, because every attempt writes log entries even if
+        // it fails. The caller gets the error and backs off.
         boolean overLimit =
                 failure.throttling().filter(each -> each.cause().isCapacity()).isPresent();
         return !overLimit && RetryRules.mayRetry(failure, Idempotency.SAFE)
@@ -297,8 +340,10 @@ public final class TransactionCoordinator {
                 .then(done -> again(waits ? next.restarted() : next));
     }
 
-    /// Only an attempt that could wait for all its locks uses up the budget. Stalled locks are no
-    /// sign of contention.
+    /// Whether a retry after a conflict is allowed, which normally takes a token from the budget.
+    /// It is free if the failed attempt could not wait for all its locks: a first attempt, or one
+    /// on nodes without lock queues. It is also free after a stalled lock, which is a sign of a
+    /// delayed holder and not of contention.
     private boolean isWithinBudget(CoordinatorState state, ActionResponses responses) {
         return state.made() == 0
                 || responses.outcomes().stream().noneMatch(ActionResponses::hasCommitStep)

@@ -15,8 +15,41 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The recovery of transactions that a coordinator abandoned. Any process may run it at any time:
-/// the first decision is final, and later attempts to decide return it.
+/// The protocols that end a transaction from its record, whether or not its coordinator still runs
+/// (decision 10).
+///
+/// A coordinator that crashes leaves locks behind, which block writes to their items. A lock does
+/// not say whether its transaction has committed, and nobody can tell a dead coordinator from a
+/// slow one. Both questions go to the transaction record, where the first decision is final. Any
+/// process may therefore run a recovery at any time. At worst it aborts an attempt that would have
+/// committed, and the coordinator tries again.
+///
+/// [#recover] runs for locks and unfinished records that are three seconds old. Routers and direct
+/// clients search for those every two seconds, and a coordinator also recovers the ones that are in
+/// its way. It asks the record's partition to abort the attempt, and acts on the record that comes
+/// back:
+///
+/// - `COMMITTED`: the abort came too late. The locked values are applied.
+/// - `ABORTED`, now or earlier: the locks are removed, and the items stay as they were.
+/// - No response: nothing is changed, and a later recovery tries again.
+///
+/// [#settle] runs for a strong read that meets a lock of any age. It only inspects the record, and
+/// never aborts. It applies the transaction if that has committed. If it is pending or aborted, the
+/// item's old value is the correct one. If the record cannot be read, the read must not return
+/// either value.
+///
+/// Invariants:
+///
+/// - A locked value is applied only if the record says that this very attempt has committed.
+/// - A record is marked as finished, which lets a committed one expire, only after all partitions
+///   with its locks have confirmed their removal.
+/// - Every step can be repeated, so several recoveries and the coordinator may run at once.
+///
+/// Example: a router commits a transfer, and crashes before it resolves the lock on account Z. A
+/// strong read of Z meets the lock, finds the record `COMMITTED`, applies the new balance and reads
+/// again. Had the router crashed before the commit, the read would have returned the old balance.
+/// Three to five seconds after Z was locked, another router would then have aborted the record and
+/// removed the lock.
 public final class TransactionRecovery {
     /// A lock or pending record this old counts as abandoned. Transactions take milliseconds.
     public static final Duration ABANDONED_AFTER = Duration.ofSeconds(3);
@@ -111,8 +144,9 @@ public final class TransactionRecovery {
                                 : finish(id, within));
     }
 
-    /// Aborts an attempt that its coordinator knows can never commit, so the locks need not wait
-    /// for the record. Recovery finishes whatever an unresponsive partition leaves undone.
+    /// Aborts an attempt that its coordinator knows can never commit. It can therefore release the
+    /// locks in parallel with aborting the record, instead of afterwards. If a partition does not
+    /// respond, a later recovery finishes the work.
     static Protocol<Boolean> abort(TransactionId id, List<PreparedKey> locks) {
         Step decide = new Step.Decide(id, false, locks);
         return new Protocol.Send<>(

@@ -24,16 +24,40 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// A per-partition batcher that collects requests while earlier ones are in flight and sends them
-/// as one. Each keyspace has its own lane, so a table never waits behind another table's backlog.
+/// A batcher that collects the requests for a partition while earlier ones are in flight, and sends
+/// them as one call.
 ///
-/// At low concurrency nothing waits, and each request is its own call. Under load a call and its
-/// log entry cost more than most requests do, so there is one call at a time, shared by all
-/// requests that are waiting when it begins.
+/// A call and its log entry cost more than most of the requests that they carry, so under load
+/// requests must share them. A fixed batching delay would achieve that, but would slow down a
+/// client that is alone. Here a request waits only when calls are already in flight or have just
+/// ended, so batches grow with the load.
 ///
-/// Before that call the batcher lingers for the previous call's callers, for as long as they
-/// recently took to send again, if that is short. Otherwise callers would form two alternating
-/// groups, and each call would be half full. A [WaveGate] does the same across partitions.
+/// Requests queue in a *lane* for each partition, keyspace and kind of request, so a table never
+/// waits behind another table's backlog. A lane is in one of these states:
+///
+/// - *Open*: fewer than four calls are in flight, each with one request. A new request is sent as
+///   soon as its thread leaves its batch scope.
+/// - *Full*: four such calls are in flight, or a call that several requests share. New requests
+///   wait, and are sent together when the lane opens again.
+/// - *Lingering*: a shared call has ended, and the next waits for its callers to send again. It
+///   waits a little longer than they recently took, and not at all if that would exceed 5 ms or
+///   four times the call's duration. Without this, callers would form two alternating groups, and
+///   each call would be half full. A [WaveGate] does the same across partitions.
+/// - *Silent*: no call has begun or ended for a second. The lane stops waiting for its calls in
+///   flight, because another node may be the leader by now.
+///
+/// Invariants:
+///
+/// - Each request gets its own part of the response. If the call fails, all its requests get that
+///   failure.
+/// - Requests share a call only if their deadlines are within 250 ms of the first one's. A request
+///   whose deadline passes in the queue is not sent.
+/// - At most 8,192 requests wait in a lane. Further ones are throttled.
+///
+/// Example: 20 callers write to one partition, each waiting for its response. The first four writes
+/// are sent alone, and 16 wait. When the first response arrives, those 16 go as one call. The four
+/// callers write again meanwhile, and wait. When the shared call ends, the lane lingers for its 16
+/// callers. If they return in time, the next call carries all 20 writes.
 ///
 /// @param <Q> a request; several can be merged into one
 /// @param <R> its response, which can be split again
@@ -65,7 +89,8 @@ final class RequestBatcher<Q, R> {
     /// A request with less time left does not wait for a wave.
     static final long URGENT_NANOS = 5 * WaveGate.WAIT_NANOS_MAX;
 
-    /// Bounds the gates of deleted tables. A discarded gate still sends what it holds.
+    /// Above this number all gates are discarded, so that those of deleted tables do not pile up. A
+    /// discarded gate still sends the requests that it holds.
     private static final int GATES_MAX = 16_384;
 
     /// The rules for merging requests and splitting their response.
@@ -129,7 +154,8 @@ final class RequestBatcher<Q, R> {
         /// A call in flight carries several requests.
         private boolean shared;
 
-        /// The last request came in a wave, which has already waited for its callers.
+        /// The last request was released by a [WaveGate]. The gate has already waited for the
+        /// callers, so the lane does not linger for them again.
         private boolean inWave;
 
         /// The next call begins once `expected` requests wait, or when the linger ends.
@@ -419,7 +445,8 @@ final class RequestBatcher<Q, R> {
         }
     }
 
-    /// Before completing a batch, expects its callers back in addition to those that wait.
+    /// Sets the number of requests that the next call lingers for: those that wait now, and one
+    /// from each caller of this batch. It runs before those callers get their responses.
     private void expectAgain(LaneKey key, Batch<Q, R> responded) {
         lanes.computeIfPresent(
                 key,

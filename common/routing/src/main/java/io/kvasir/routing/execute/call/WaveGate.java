@@ -8,11 +8,38 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// A barrier that sends one table's requests in waves, while that raises throughput (decision 47).
+/// A barrier that holds one table's requests and releases them together, as a *wave*, while that
+/// raises throughput (decision 47).
 ///
-/// Callers that wait for each response drift apart when their keys are in different partitions, so
-/// every batch holds only a few of them. The gate holds requests until the previous wave is
-/// complete and its callers have sent again. They then share calls, log entries and syncs.
+/// Many applications have a fixed number of callers, each of which waits for its response before it
+/// sends again. When their keys are in different partitions, they drift apart, so every batch holds
+/// only a few of them. The gate holds requests until the callers of the previous wave have sent
+/// again. They then share calls, log entries and disk syncs.
+///
+/// That helps only if callers return quickly and CPU time is scarce, which cannot be known in
+/// advance. [ThroughputTrials] therefore tries both settings from time to time, and keeps waves
+/// only if they raise throughput by 10%. The gate is in one of these states:
+///
+/// - *Off*: requests pass at once. A trial of waves can begin while 16 to 512 requests are in
+///   flight.
+/// - *Holding*: requests wait until 15/16 of the callers have sent one, or until a timeout. The
+///   number of callers is the most requests that were held or in flight at once since the last
+///   wave.
+/// - *Releasing*: the wave is complete, and is sent when the current batch scope ends. The gate
+///   then holds requests for the next one.
+///
+/// Invariants:
+///
+/// - The timeout is twice the time that the callers recently took for one request each, and never
+///   more than 100 ms.
+/// - Waves end at once after three timeouts in a row, or with fewer than 16 callers. They also end
+///   if the callers grow fourfold or beyond 1,024, which shows that requests arrive regardless of
+///   responses.
+///
+/// Example: 64 callers write to eight partitions. While waves are on, the gate holds their writes
+/// until 60 have arrived, and each partition gets seven or eight of them in one batch. If one
+/// partition stalls, more and more callers wait for it, and the waves no longer fill. After three
+/// timeouts the gate turns off, so that it does not delay the other partitions' writes.
 final class WaveGate {
     /// The longest that a request is held.
     static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);

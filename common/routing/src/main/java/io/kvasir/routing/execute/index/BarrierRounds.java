@@ -11,10 +11,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A batcher of read barriers for global indexes. Readers that arrive before a round begins share
-/// it, so the cost does not grow with their number. A round begins when the previous one has ended
-/// or has run for `ROUND_INTERVAL_NANOS`. A lagging index thus has several rounds in flight, and a
-/// reader waits for the lag only once.
+/// A batcher of the read barriers that precede strong reads of a global secondary index.
+///
+/// An index receives its table's changes asynchronously. Before a strong read, every partition of
+/// the table must confirm that the index has all its earlier writes. One such *round*
+/// ([BarrierRun]) costs a call to each partition, which is too much to repeat for every reader.
+/// Readers therefore share rounds. A round is in one of two states:
+///
+/// - *Next*: it has not begun, and arriving readers join it. It begins at once if no round is in
+///   flight, and otherwise 50 ms after the latest one began.
+/// - *In flight*: it waits for the partitions, until the latest deadline among its readers. They
+///   all get its result.
+///
+/// Invariants:
+///
+/// - A reader never joins a round that has begun, because that round could miss a write that was
+///   acknowledged just before the read.
+/// - At most 16 rounds of one barrier are in flight, however many readers there are.
+/// - A reader stops waiting when a tenth of its time is left, or 500 ms if that is less, which it
+///   would need to read the index.
+///
+/// Example: the index lags by 200 ms. A reader arrives at 0 ms and begins a round. Two more arrive
+/// at 10 and 30 ms, and share a second round, which begins at 50 ms and passes at about 250 ms. If
+/// rounds could not overlap, they would wait for the lag twice, until 400 ms.
 public final class BarrierRounds {
     static final int ROUNDS_MAX = 16;
     static final long ROUND_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
