@@ -14,8 +14,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The poll loop for the changes of one table or index. It has one poll in flight at a time, and
-/// ends when the table is gone or has not been read for a minute.
+/// The poll loop that tells a [ReplyCache] which keys of one table or index have changed (decision
+/// 40).
+///
+/// If nodes pushed invalidations, they would have to track every cache, and a write would wait for
+/// one that is unreachable. Instead, the cache asks for the changes since its last position, three
+/// times per staleness bound. A cache that cannot ask just stops serving hits. The feed is in one
+/// of these states:
+///
+/// - *Starting*: no poll has succeeded, so `state` is null and reads bypass the cache.
+/// - *Current*: the last successful poll is younger than the bound, and the cache serves hits.
+/// - *Behind*: it is older, so reads bypass the cache. Polling continues.
+/// - *Ended*: the table has not been read for a minute, it is gone, or polling is not permitted.
+///   Its results are invalid, and a later read starts a new feed.
+///
+/// A response either lists the hashes of all changed keys, or is a *reset*: the first response, or
+/// one for which a partition could not list every change. A reset increases the generation, which
+/// invalidates all results of this feed.
+///
+/// Invariants:
+///
+/// - One poll is in flight at a time, and each continues from the position of the last successful
+///   one, so no change is skipped.
+/// - A poll's age counts from when it was sent, because its response may lack any later change.
+/// - A poll's changes are applied to the cache before its time is published.
+///
+/// Example: the bound is 900 ms, so polls are sent every 300 ms. The poll at 0 ms succeeds, and
+/// then a partition's leader crashes. Until 900 ms the cache still serves hits, and after that
+/// reads bypass it. The new leader cannot list the changes since the old position, so the next
+/// successful poll is a reset, and the table's cache fills again from empty.
 final class InvalidationFeed {
     private static final Logger LOG = LoggerFactory.getLogger(InvalidationFeed.class);
     private static final int POLLS_PER_BOUND = 3;
@@ -63,7 +90,8 @@ final class InvalidationFeed {
         return state;
     }
 
-    /// Keeps the feed running. Writes rarely, because every hit calls it.
+    /// Marks the feed as in use, which keeps it running. Every hit calls this, so it writes the
+    /// volatile fields only if they change.
     void use(long wantedBoundNanos) {
         if (!used || boundNanos != wantedBoundNanos) {
             used = true;
@@ -138,7 +166,8 @@ final class InvalidationFeed {
         switch (Errors.of(Errors.cause(thrown)).code()) {
             case TABLE_NOT_FOUND, INVALID_ARGUMENT -> {
                 clear();
-                // Until then, reads of the missing table or index start no other feed.
+                // The feed stays registered for one more interval, so that reads of the missing
+                // table or index do not each start a new feed.
                 environment.after(interval, this::end);
             }
             case PERMISSION_DENIED, UNAUTHENTICATED -> {

@@ -26,12 +26,35 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A size-limited cache of read results with bounded staleness. Thread-safe.
+/// A size-limited cache of read results with bounded staleness (decision 40). Thread-safe.
 ///
-/// Each item and item collection has a version counter, which it may share with others. A miss
-/// takes a [Token] with the current version, then reads strongly, and stores the result under that
-/// token. A reported change increments the counter. This invalidates all results of that item or
-/// collection, including those still in flight.
+/// Other routers and clients write too, so an [InvalidationFeed] polls the nodes for the keys that
+/// have changed. Removing those keys from the cache would not be enough: a read that was in flight
+/// during the change could store the old value just afterwards, and it would stay for good.
+///
+/// Each item and item collection therefore has a version counter, chosen by its hash from a fixed
+/// array. A miss takes a [Token] with the counter's value, then reads strongly, and stores the
+/// result with that token. A reported change increments the counter. A stored result is in one of
+/// these states:
+///
+/// - *Valid*: its counter and its feed's generation are still those of the token, and the feed's
+///   last successful poll is younger than the staleness bound. Only then is it a hit.
+/// - *Unconfirmed*: nothing is known to have changed, but the last poll is too old. Reads bypass
+///   the cache, and a successful poll can make the result valid again.
+/// - *Invalid*: the counter or the generation has changed, the feed has ended, or one of its items
+///   may have reached its TTL. It stays until it is overwritten or evicted.
+///
+/// Invariants:
+///
+/// - A hit reflects every write that was applied before the feed's last successful poll was sent.
+/// - The token is taken before the read is sent, so a change that the read may have missed always
+///   invalidates its result.
+/// - Keys that share a counter cause extra misses, but never a stale hit.
+///
+/// Example: a get misses, takes a token at version 7, and reads the value "old" from the leader.
+/// Before the response arrives, another router writes "new", and a poll reports the key, which
+/// raises the counter to 8. The get returns "old", which was current when it was read. But its
+/// token is outdated, so the value is not stored, and the next get reads "new".
 public final class ReplyCache implements AutoCloseable {
     public static final long BYTES_MIN = 64 * 1024;
 
@@ -99,7 +122,8 @@ public final class ReplyCache implements AutoCloseable {
             return null;
         }
         Token token = entry.token();
-        // The state first: a poll increments versions before it publishes its time.
+        // Read the state before the counter. A poll increments the counters before it publishes its
+        // time, so in this order a new time is never paired with an old counter.
         InvalidationFeed.State state = token.feed().state();
         if (state == null
                 || state.generation() != token.generation()
