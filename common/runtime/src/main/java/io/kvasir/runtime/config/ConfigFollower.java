@@ -19,8 +19,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A loop that keeps a server's copy of the configuration up to date. The copy only moves forward,
-/// and only within one cluster.
+/// The loop that keeps a server's copy of the cluster's users and settings up to date (decision
+/// 54).
+///
+/// The control plane holds both documents, but servers must start and authorize requests while it
+/// is down, so each keeps a copy on disk. The control plane can also lose its disks. A server that
+/// believed whatever it was told would then drop all users, or accept keys that had been removed.
+///
+/// Every second, the loop fetches from the leader, applies the result to the server, and stores it.
+/// What it does depends on how the leader's documents compare with the copy:
+///
+/// - *The same or newer*: the copy takes each document that has a higher version.
+/// - *Older, after a recovery*: the copy is from before the recovery, so the server sends it to the
+///   leader, which restores it.
+/// - *Older for another reason, or from another cluster*: the copy stays in force, and the server
+///   reports the problem with its health.
+/// - *No response, or an empty control plane*: the copy stays in force. A server without a copy
+///   does not start until a leader has responded.
+///
+/// Invariants:
+///
+/// - The version of each document only increases.
+/// - Once the copy has any content, it accepts documents only from the same cluster.
+/// - A change is applied before it is stored, so a full disk does not keep a removed key valid
+///   while the server runs.
+///
+/// Example: a router has version 40 of the users when all control planes lose their disks. The
+/// empty control planes belong to no cluster, so the router ignores them and keeps serving. An
+/// operator recovers the cluster, which continues at a far higher version, but without users. The
+/// router sends version 40 back, and the leader passes it on to the other routers.
 public final class ConfigFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -34,7 +61,7 @@ public final class ConfigFollower implements AutoCloseable {
 
     private final ConfigFile file;
 
-    /// The location of users that a recovery has lost.
+    /// The file in which [#keepIfLost] saves users that a recovered control plane never received.
     private final Path kept;
 
     private final boolean withUsers;
@@ -155,7 +182,10 @@ public final class ConfigFollower implements AutoCloseable {
         }
     }
 
-    /// Keeps users that are about to be overwritten, if a recovered cluster never received them.
+    /// Saves the copy in a separate file before its users are overwritten, if they are newer than
+    /// those that a recovered cluster restored, and the cluster's users have been changed since.
+    /// The overwritten version may have removed keys that are now valid again, which an operator
+    /// must check.
     private void keepIfLost(ConfigDocument next, long recovered) {
         long own = current.getUsers().getVersion();
         if (next.getRestoredVersion() < own
