@@ -50,7 +50,8 @@ final class JobCache {
         this.source = source;
     }
 
-    /// Remembers a key. The change of an unknown one takes a scan to find.
+    /// Remembers the hash of a job's key. A poll reports only hashes, so the change of a job whose
+    /// hash is unknown can be found only by scanning the whole table.
     void expect(Job.Key key) {
         Bytes global = GlobalKey.of(keyspace, Bytes.utf8(key.kind()), Bytes.utf8(key.id()));
         keysByHash.put(KeyHashes.item(global, 0), key);

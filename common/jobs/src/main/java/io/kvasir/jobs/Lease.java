@@ -19,8 +19,35 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The right to run a job for a limited time. Clocks decide only when another router takes over:
-/// checkpoints are conditional writes, so a former holder cannot record any. Thread-safe.
+/// The right of one router to run a job for a limited time. Thread-safe.
+///
+/// Any router may run a job, and another must take over if that router dies. But a router that
+/// seems dead may only be paused, and continue later as if it still had the job. The job's item in
+/// the job table settles this. It holds the id of the current lease and the time at which the job
+/// is due again, and every change to it is a conditional write. A lease is in one of these states:
+///
+/// - *Active*: each renewal or checkpoint makes the job due 12 s later. [JobRunner] renews it every
+///   2 s.
+/// - *Idle*: the handler waits under the router's [SharedLease], and this lease is not renewed.
+/// - *Stopped*: the job was taken over, changed or deleted, or the router is closing. The handler's
+///   next check or checkpoint throws [LeaseLostException].
+///
+/// When the handler ends, [#run] stores its result and releases the lease. After an exception the
+/// job is due again in 0.5 s, which doubles with each further failure, up to 32 s.
+///
+/// Invariants:
+///
+/// - Once another router has acquired the job, the former holder can record no checkpoint and no
+///   result. This does not depend on any clock.
+/// - Requests made with [#caller] have a deadline 2 s before the lease ends. They expire before a
+///   successor starts, as long as the routers' clocks differ by less than that.
+/// - A successor starts from the last checkpoint, so a handler's work after it must be safe to
+///   repeat.
+///
+/// Example: router A renews its lease at second 10, which makes the job due at second 22, and then
+/// freezes. Its requests in flight expire by second 20. From second 22 on, router B can acquire the
+/// job under a new lease id. At second 30, A wakes up and tries to write a checkpoint. The
+/// condition fails, so A reads the job, finds B's lease id, and stops its handler.
 public final class Lease {
     public static final Duration DURATION = Duration.ofSeconds(12);
 
@@ -37,7 +64,7 @@ public final class Lease {
     private volatile Job job;
     private volatile boolean isStopped;
 
-    /// Closed while the handler is idle.
+    /// A latch that blocks renewals: its count is 1 while the handler is idle, and otherwise 0.
     private volatile CountDownLatch active = new CountDownLatch(0);
 
     private volatile long resumedMillis;

@@ -22,16 +22,42 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One lease that stands for those of all idle handlers of a router, which then write nothing. It
-/// is stored as a job that nothing runs. Once it expires, any router makes the idle jobs due.
-/// Thread-safe.
+/// One lease that stands in for those of all idle jobs of a router (decision 52). Thread-safe.
+///
+/// Some jobs never end, such as the replication of a global table, and most of the time they only
+/// wait for a write. Renewing a [Lease] for each would cost a write every 2 s per job. Releasing
+/// them would make the next write wait until a router has leased the job again. Instead, an idle
+/// job keeps its handler and points to the router's shared lease, and only that is renewed. The
+/// shared lease is itself stored as a job, of a kind that nothing runs.
+///
+/// A job that uses it is in one of these states:
+///
+/// - *Active*: it renews its own lease.
+/// - *Idle*: its handler is blocked in [#idle], and it writes nothing. It becomes active again when
+///   its time is over, at most after an hour, or at one of the events in [Until].
+/// - *Abandoned*: it is stored as idle, but its shared lease has expired or is gone, or its handler
+///   has ended. Any router that runs this kind of job makes it due, so that it can be acquired
+///   again.
+///
+/// Invariants:
+///
+/// - Checkpoints remain conditional writes to each job, so sharing the lease never lets a former
+///   holder record one.
+/// - A router that finds its own shared lease expired stops all handlers that are idle under it.
+/// - An expired shared lease is deleted only when no idle job is seen to point to it.
+///
+/// Example: a router has 1,000 idle jobs, and renews them with one write every 2 s instead of
+/// 1,000. It crashes, and within 12 s its shared lease expires. The other routers notice that in
+/// their next poll. Each makes up to 256 of the jobs due per poll, and they acquire them as usual.
 public final class SharedLease {
-    /// Keeps idle jobs among the upcoming ones.
+    /// The longest idle time. It is short enough for idle jobs to be listed by [Jobs#upcoming],
+    /// which is where routers look for abandoned ones.
     public static final Duration IDLE_MAX = Duration.ofHours(1);
 
     private static final String KIND = "shared-lease";
 
-    /// They are written concurrently.
+    /// The most abandoned jobs that one poll makes due. It bounds the writes in flight, because
+    /// they are all sent at once.
     private static final int RELEASES_PER_POLL_MAX = 256;
 
     private final Jobs jobs;
@@ -94,8 +120,8 @@ public final class SharedLease {
         return lease;
     }
 
-    /// Must follow each run. If its release has failed, a job would otherwise stay idle without a
-    /// handler.
+    /// Must be called after each run of a handler. If the run could not release its lease, the job
+    /// is still stored as idle, and this call lets the router recognize it as abandoned.
     void ended(Lease lease) {
         held.remove(lease.job().stored().getLease());
     }
@@ -160,7 +186,8 @@ public final class SharedLease {
 
     /// Makes some idle jobs due that have lost their handlers, and deletes unused expired leases.
     ///
-    /// @param kinds those that this router runs; its clock has no say about others
+    /// @param kinds the kinds of jobs that this router runs. It leaves other kinds alone, so that a
+    ///   wrong clock here cannot take them from their routers.
     /// @return whether it found such jobs
     boolean releaseAbandoned(Map<Job.Key, Job> upcoming, Set<String> kinds) {
         Instant now = jobs.now();
@@ -196,7 +223,8 @@ public final class SharedLease {
     }
 
     private boolean makeDue(List<Job> abandoned, Instant now) {
-        // Read again, because the upcoming jobs are not of one moment.
+        // Read each shared lease again. The list of upcoming jobs is not a snapshot, so it may show
+        // an idle job without the lease that was created or renewed just before.
         Map<String, Optional<Job>> leases = new HashMap<>();
         List<Callable<Boolean>> releases = new ArrayList<>();
         for (Job job : abandoned.subList(0, Math.min(abandoned.size(), RELEASES_PER_POLL_MAX))) {

@@ -20,9 +20,39 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// One attempt at a bulk job. Each batch is recorded before it is written, and its writes carry
-/// idempotency tokens. After a crash or a cancellation, the next attempt repeats that batch and
-/// receives the first outcomes, so no write is applied or counted twice.
+/// One attempt at a bulk put or delete: it writes batches of items until the job ends or the
+/// attempt fails.
+///
+/// A router can die in the middle of a batch, and its successor cannot know which writes were
+/// applied. Simply repeating them would overwrite what clients have written since, and would
+/// miscount: a conditional write that succeeded the first time can fail the second. So each batch
+/// is recorded before it is written, and each write carries an idempotency token that is the same
+/// in every attempt.
+///
+/// The job's checkpoint is in one of these states:
+///
+/// - *Between batches* (nothing is pending): the attempt plans the next batch, and records it
+///   together with the counts of the previous one.
+/// - *Batch pending*: some of its writes may have been applied. The attempt sends all of them.
+/// - *Ended* (it has an outcome): the input is exhausted, the job was cancelled or it has failed
+///   for good. A bulk put still writes its manifest.
+///
+/// A batch has at most 16 items at first. The limit can double, up to 1,024, after a batch that
+/// took less than a second, and it halves after a slower one.
+///
+/// Invariants:
+///
+/// - No write is sent before its batch is in a checkpoint.
+/// - A checkpoint never counts some of a batch's writes without the others.
+/// - No write is applied or counted twice, as long as the next attempt comes within the ten minutes
+///   for which nodes keep tokens.
+/// - A cancelled job completes its pending batch first, so that its counts are exact. If a job has
+///   to end with a batch pending, its outcome says how many more items may have been changed.
+///
+/// Example: a batch puts 16 items, each on the condition that it does not exist yet. The router
+/// dies after ten. Its successor finds the pending batch, and sends all 16 with the same tokens.
+/// The nodes return the original success for ten of them, instead of a failed condition, and apply
+/// the other six. The job counts 16 items as written.
 final class BulkRun {
     static final String CANCELLED_CODE = "RequestCancelled";
     private static final String CANCELLED = CANCELLED_CODE + ": the operation was cancelled";
@@ -116,7 +146,9 @@ final class BulkRun {
         return Math.clamp(Math.min(next, requests.writesIn(BATCH_NANOS)), 1, BATCH_ITEMS_MAX);
     }
 
-    /// The last batch is recorded before a long pause, in which its tokens could expire.
+    /// Waits until the job's reads are within its rate. Before a long pause, it records that the
+    /// last batch is complete. Otherwise a successor might repeat that batch after its tokens have
+    /// expired.
     private void pauseForReads() throws InterruptedException {
         Duration pause = requests.readPause();
         if (pause.toNanos() > BATCH_NANOS) {
@@ -196,7 +228,9 @@ final class BulkRun {
         return table.id().equals(settled.getTableId()) && table.state() != Table.State.DELETING;
     }
 
-    /// The job's own progress is in items, because only they grow with every batch.
+    /// Stores the state if it has changed. Progress is reported to the lease as the number of items
+    /// read, because that is the only figure that grows with every batch. The total is extrapolated
+    /// from the part of the input that is done.
     private void checkpoint(BulkState.Builder state) {
         BulkState next = state.build();
         long total =

@@ -11,17 +11,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of gossiping with all peers, and the membership decisions that follow from it. They
-/// keep three invariants, which `Regions.tla` models:
+/// The result of gossiping with all other replicas of a global table, and the membership decisions
+/// that follow from it (decision 44).
+///
+/// Regions join and leave while the others accept writes, and no region is in charge, because any
+/// of them may be lost. Each replica therefore decides its own next step, from the reports of all
+/// members. A member's phase only moves forward, so reports can be merged in any order:
+///
+/// - `JOINING`: it waits until all members list it, copies their items, and then opens for clients.
+/// - `ACTIVE`: it accepts writes.
+/// - `LEAVING`: it is read-only, and waits until the others have all its writes. It then deletes
+///   its table, or keeps it if all the others are leaving too and no client has asked to delete it.
+/// - `REMOVED`: it is no longer a member. An operator can force this on a region that is lost.
+///
+/// The decisions keep three invariants, which `Regions.tla` models:
 ///
 /// 1. An active replica has everything that its source had: [#mayOpen].
 /// 2. A replica leaves without force only after every replica that may survive has its writes:
 ///    [#advanced], [#mayDelete].
-/// 3. No member misses a tombstone's lifetime: [#isAdmitted], [#complete]. A removed replica may
-///    have, so it returns only as a new member, which copies everything again.
+/// 3. A tombstone is kept until every member has received the deletion: [#isAdmitted], [#complete].
+///    A removed replica may have missed one, so it can return only as a new member, which copies
+///    everything again.
 ///
-/// The decisions take a view into which the reports are merged. It lists everyone who joined before
-/// they were made, and a member without a report blocks the decision.
+/// The decisions use the local view of the members with all reports merged into it. That view lists
+/// every replica that joined before the reports were made, and a member without a report blocks the
+/// decision.
+///
+/// Example: regions A and B have a table, and C joins through A while B is unreachable. C copies
+/// nothing yet. If it did, B could delete an item that C has copied, and remove the tombstone once
+/// A has the deletion, so C would keep the item for ever. When B responds and lists C, C scans both
+/// regions. It opens once it has caught up with both, and both have caught up with its log.
 ///
 /// @param reports by member id, including the local replica's
 /// @param failures of the peers that did not report
@@ -62,7 +81,8 @@ record GossipRound(
     /// Merges the reports, and advances the replica's own joining or leaving.
     LocalReplica advanced(LocalReplica stored) {
         LocalReplica replica = merged(stored);
-        // An active peer whose table is missing stays: only an operator may give up its writes.
+        // A joining or leaving peer whose table is gone is removed. An active one is not, because
+        // it may have writes that no other region has, and only an operator may give those up.
         for (GroupMember peer : replica.peers()) {
             if (isGone(peer)
                     && peer.getPhase() != Phase.ACTIVE
@@ -78,8 +98,9 @@ record GossipRound(
                 : replica.advanced(replica.id(), Phase.ACTIVE);
     }
 
-    /// Decides whether a removed replica deletes its table, or keeps it because all others leave
-    /// too. The decision is stored first, so that it cannot be overtaken by a forced removal.
+    /// Decides whether a leaving replica deletes its table, or keeps it because all the others are
+    /// leaving too. The decision is stored before the table is deleted, so that a forced removal in
+    /// between cannot change it.
     private LocalReplica departing(LocalReplica replica) {
         if (!isDrained(replica)) {
             return replica;
@@ -141,7 +162,9 @@ record GossipRound(
                                                 >= Math.max(1, settled));
     }
 
-    /// Whether a peer has all items. If it got them only recently, its own source is a peer too.
+    /// Whether a peer has finished its own copy, so that a joining replica can get all items from
+    /// it. If it finished only recently, the region that it copied from is among the peers too, and
+    /// is scanned as well.
     private boolean isSource(LocalReplica replica, GroupMember peer) {
         return Safeguard.JOIN_SOURCE.isOff()
                 || (peer.getPhase() != Phase.JOINING

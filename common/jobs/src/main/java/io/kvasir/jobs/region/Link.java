@@ -28,16 +28,46 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/// The replication of a key range from one peer. It has a cursor for each of the peer's partitions,
-/// which scans the table when it has no usable log position and then follows the log.
+/// The replication of a key range of a global table from one other region, the *peer* (decision
+/// 44).
 ///
-/// Steps may run concurrently. Each is safe to repeat, and its progress is discarded if its cursor
-/// changed meanwhile.
+/// The receiving region pulls the peer's writes from its change log. That log is trimmed by age and
+/// size, whatever its readers have seen, so a new region or one that was cut off for long cannot
+/// rely on it. It scans the peer's table first. The same scan thus seeds a new replica and repairs
+/// an old one.
+///
+/// A link has a *cursor* for each of the peer's partitions. A cursor divides when that partition
+/// splits, and cursors are joined after a merge. Each is in one of these states:
+///
+/// - *New* (its position is 0): it cuts the peer's log, and notes the position of that cut.
+/// - *Scanning* (it has a next key): it copies the items and tombstones above the version that it
+///   already has, one page per step.
+/// - *Following*: it reads the log from its position. If the log has been trimmed beyond that, it
+///   makes a new cut and scans again.
+/// - *Caught up* (it has a delay): its last read reached the end of the log, so it can wait there
+///   with a long poll.
+///
+/// Invariants:
+///
+/// - A page is applied before its cursor advances. The write with the higher version wins, so
+///   applying a page twice is harmless, and each step is safe to repeat.
+/// - Steps may run concurrently. A step's progress is discarded if its cursor has changed
+///   meanwhile.
+/// - A cursor's `received` version says that all of the peer's writes up to it have arrived. A read
+///   of the log raises it only by reaching the end, and only to a cut that was made before the
+///   read. The removal of tombstones depends on this.
+///
+/// Example: a new cursor cuts the log at version 100 and scans. An item that the scan has already
+/// passed is written at version 105. After the scan, the cursor reads the log from its cut, and
+/// finds that write. The link then cuts at version 130. When the cursor next reaches the end of the
+/// log, it has received everything up to 130.
 public final class Link {
     /// The kind of the jobs whose state is a `LinkState`.
     public static final String JOB = "region-link";
 
-    /// A cursor without a response for this long is no longer just waiting for writes.
+    /// A long poll returns within this time even if there are no writes. A cursor that has had no
+    /// response for longer is cut off from its peer, and the time since its last response counts as
+    /// lag.
     private static final long SILENCE_MS_MAX = LocalPeer.LONG_POLL.toMillis() + 1500;
 
     private static final int BATCH_RECORDS_MAX = 512;
@@ -218,8 +248,9 @@ public final class Link {
         return Progress.ofScan(0);
     }
 
-    /// A region that does not list a new replica removes tombstones without waiting for it, and
-    /// items that were copied earlier would then never be deleted.
+    /// Fails unless every region lists this replica as a member, if it is a new one. A region that
+    /// does not know of it removes tombstones without waiting for it. The new replica could then
+    /// copy an item and never learn of its deletion.
     private void requireAdmission() {
         LocalReplica replica = region.describe(new TableName(initial.getRoute().getTable()));
         if (replica.isUnopened()) {

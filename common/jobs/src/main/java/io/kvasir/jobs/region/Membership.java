@@ -33,8 +33,8 @@ public final class Membership {
         return add(table, target, (_, join) -> join);
     }
 
-    /// The replica is created first and listed afterwards. If this call fails in between, the
-    /// replica introduces itself.
+    /// Creates the replica in the target region, and then records it as a member here. If this call
+    /// fails in between, the new replica makes itself known by gossip.
     ///
     /// @param amend changes settings in the request, so that they change only if it succeeds
     Table add(
