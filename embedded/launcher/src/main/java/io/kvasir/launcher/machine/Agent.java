@@ -25,7 +25,37 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The keeper of a machine's member list and certificate. One thread at a time calls it.
+/// The keeper of a machine's member list and certificate (decision 53). One thread at a time calls
+/// it.
+///
+/// The member list says which keys the machine's servers trust, and where the control planes are.
+/// It comes from the control plane's leader. But a machine that was switched off for long may know
+/// none of the current control planes, and may still trust a machine that has been removed. The
+/// agent therefore stores the list, and can also update it from its peers. It is in one of these
+/// states:
+///
+/// - *Starting* ([#catchUp]): before any server runs, it asks up to seven peers for their lists.
+///   The machine does not start if it was removed, or if its peers run a recovered control plane
+///   and its own has no leader.
+/// - *Following the leader* ([#refresh], every second): it takes the leader's list, and a new
+///   certificate whenever the leader issues one.
+/// - *Without a leader*: it asks the peers again in each round, and keeps its certificate.
+/// - *Removed*: the list no longer has this machine as a member, so [#self] is empty and the
+///   machine stops.
+///
+/// Invariants:
+///
+/// - A list from the peers is taken only if it is newer, and if more than half of those that
+///   responded have reached its version.
+/// - A list from another recovery of the cluster is never taken, not even from a leader. That needs
+///   an operator's command.
+/// - A new list takes effect before it is stored, so a full disk does not keep a removed key
+///   trusted.
+/// - A certificate that is valid by this machine's clock is never replaced by one that is not.
+///
+/// Example: a machine starts with version 10 of the list. Three peers respond, with versions 10, 14
+/// and 15. Two of the three have reached 14, so the agent takes that list, and finds the control
+/// planes in it. Its first refresh then gets version 15 from their leader.
 final class Agent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
@@ -39,7 +69,8 @@ final class Agent implements AutoCloseable {
     private Members members;
     private String certificate;
 
-    /// The version that came from the leader and is on the disk; 0 makes the leader send its list.
+    /// The version of the current list, if that came from the leader and is stored on disk.
+    /// Otherwise 0, which makes the leader send its list again at the next refresh.
     private long confirmed;
 
     private String loggedProblem = "";

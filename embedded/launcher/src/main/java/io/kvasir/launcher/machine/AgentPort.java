@@ -57,7 +57,8 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
     private final PortConnections connections;
     private final Semaphore joins = new Semaphore(JOINS_MAX);
 
-    /// Includes removed machines, which could not otherwise learn of their removal.
+    /// The keys that may connect to this port. They include those of removed machines, which could
+    /// not otherwise learn of their removal.
     private final PinnedKeys known = new PinnedKeys();
 
     private final Server server;

@@ -78,8 +78,10 @@ final class HostAddress {
         }
     }
 
-    /// A member at another address would be unreachable, and a copy of one would vote in its name.
-    /// A name that does not resolve passes, so that an outage of DNS keeps no member down.
+    /// Checks at a restart that the member's host is still an address of this machine. If it is
+    /// not, either the machine has moved and is unreachable, or its directory was copied, and the
+    /// copy would vote in the original's name. A name that does not resolve is accepted, so that an
+    /// outage of DNS does not keep members from starting.
     ///
     /// @throws IOException because a later start may succeed, once the network is up
     static void requireStillOwn(String host) throws IOException {

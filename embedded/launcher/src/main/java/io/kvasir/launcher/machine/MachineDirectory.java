@@ -39,7 +39,8 @@ public record MachineDirectory(Path path) {
     static final String CERTIFICATE = "machine.crt";
     static final String AUTHORITIES = "ca.crt";
 
-    /// The member list. The machine is a member from the moment that it exists.
+    /// The file with the member list. A first start writes it last, and the machine is a member as
+    /// soon as this file exists.
     static final String MEMBERS = "members";
 
     /// The first registry, until the control plane has it.
@@ -58,7 +59,8 @@ public record MachineDirectory(Path path) {
     static final String NODE = "node";
     static final String MAP = "map";
 
-    /// What an interrupted first start, or a new file system, may have left.
+    /// The names that do not count as data, because an interrupted first start or a new file system
+    /// may have left them.
     private static final Set<String> WITHOUT_DATA =
             Set.of(
                     FLAGS,
@@ -211,7 +213,9 @@ public record MachineDirectory(Path path) {
         }
     }
 
-    /// Links to a file that outlives the machine, because a link needs no free space.
+    /// Publishes the router's address, even on a full disk. The address is kept in a second file,
+    /// which stays when the machine stops. The endpoint file is a hard link to it, and so needs no
+    /// free space.
     void publishEndpoint(String address) throws IOException {
         write(LAST_ENDPOINT, address);
         try {
@@ -276,8 +280,9 @@ public record MachineDirectory(Path path) {
         return Optional.of(ENDPOINT).filter(this::has).map(this::text);
     }
 
-    /// Whether a machine uses the directory, but its router does not serve. A separate node finds
-    /// its directory by the same variable, and has data without a member list.
+    /// Whether a machine has locked the directory, but its router does not serve yet. The lock
+    /// alone does not show that: a separate storage node finds its directory by the same
+    /// environment variable. Such a node's directory has data, but no member list.
     public boolean isStarting() {
         try {
             return !has(ENDPOINT)

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 public record MachineRecovery(
         Optional<Path> oldControlPlane, boolean hasNewAuthority, List<String> members) {
 
-    /// The lost control plane may have admitted machines that no survivor knows.
+    /// The number of machine ids that a recovery leaves unused. The lost control plane may have
+    /// given them to machines that no survivor knows of.
     private static final int IDS_SKIPPED = 100;
 
     /// @param followed a survivor that already runs the new control plane; empty to become its only
@@ -100,7 +101,8 @@ public record MachineRecovery(
         }
     }
 
-    /// The newest old control plane that is not empty, as that of an unfinished recovery is.
+    /// Returns the newest directory of a former control plane that has a cluster's state. An
+    /// unfinished recovery leaves an empty one, which is skipped.
     private static Optional<Path> withTables(MachineDirectory directory, Consumer<String> warnings)
             throws IOException {
         List<String> old =
@@ -116,7 +118,8 @@ public record MachineRecovery(
         return Optional.empty();
     }
 
-    /// A repeated command finds the seed of the first.
+    /// Returns the last registry that this machine has. If the recovery command was run before,
+    /// that is the one it wrote. Otherwise it is that of the former control plane, if there is one.
     private static Registry lastRegistry(
             MachineDirectory directory, Optional<Path> old, Consumer<String> warnings)
             throws IOException {

@@ -72,9 +72,10 @@ public final class RunningMachine implements AutoCloseable {
         Closing parts = new Closing();
         try {
             parts.add(directory.open());
-            // The control plane starts before the node, and needs space too.
+            // On a full disk, release some of the space that the node has reserved. The node would
+            // do that itself, but the control plane starts before it, and needs space too.
             new Ballast(directory.node()).releaseForStart(new DiskSpace(directory.node()));
-            // A crash leaves it behind.
+            // After a crash, the endpoint file of the previous process is still there.
             directory.delete(MachineDirectory.ENDPOINT);
             MachineSettings settings = MachineSettings.resolve(directory, flags, token);
             new FirstStart(directory, settings, InstantSource.system()).run(token);
@@ -121,7 +122,8 @@ public final class RunningMachine implements AutoCloseable {
         parts.add(this::stopControlPlane);
         followAppointment(agent.self().orElseThrow());
         Thread loop = Thread.ofPlatform().name("machine-agent").daemon().start(this::run);
-        // An interrupt would close a file in the middle of a write.
+        // The loop is stopped by a latch, because an interrupt would close a file in the middle of
+        // a write.
         parts.add(() -> {
             closed.countDown();
             loop.join();
@@ -157,8 +159,11 @@ public final class RunningMachine implements AutoCloseable {
         if (controlPlane.isPresent()) {
             return;
         }
-        // An ended appointment's directory has the authority's key. Only a later list proves that
-        // it has ended.
+        // Delete the directories of earlier appointments, because a control plane's state includes
+        // the private key of the certificate authority. A directory is named after the version of
+        // the member list that made the appointment. Only a list with a higher version shows that
+        // the appointment has ended: an older list just does not have it yet, and its control plane
+        // may still be a voter.
         for (String name : directory.names()) {
             long other =
                     name.matches("control-plane-\\d{1,18}")
