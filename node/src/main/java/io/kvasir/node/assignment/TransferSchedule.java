@@ -21,9 +21,32 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The choice of the leaderships that a node gives away now, and of their successors. A partition
-/// accepts no writes during a transfer, and a new leader starts with cold caches, so leadership
-/// moves one partition at a time. Only a node that is avoided or full hurries. Thread-safe.
+/// The schedule by which a node hands the leadership of its partitions to other nodes. Thread-safe.
+///
+/// A partition accepts no writes during a transfer, and its new leader starts with cold caches. If
+/// a restarted node got all its leaderships back at once, many requests would be slow together. But
+/// a node that is stopping, slow or out of disk space must give up its leaderships quickly. The
+/// schedule therefore has two modes:
+///
+/// - *Normal*: it makes the transfers that the assignments ask for, one at a time, starting with
+///   the partition that has the least load.
+/// - *Hurried*: the control plane advises avoiding this node, or its disk is full. It chooses the
+///   successors itself, and transfers up to 32 partitions at a time, starting with the busiest. For
+///   a full disk, it does so only where a majority of the replicas has more space.
+///
+/// Invariants:
+///
+/// - This node begins transfers of the same partition at least 10 s apart, or 500 ms when hurried.
+///   Each failure in a row doubles that pause, up to 16 times its length.
+/// - In normal mode, a partition is handed over only after this node has led it for 2 s.
+/// - In normal mode, this node hands another at most one partition with load every 1.5 s, so that
+///   reports show the effect of each. If that node is *strained*, which means just started or slow
+///   to respond, each such partition waits for up to 10 s.
+///
+/// Example: node B has restarted, and this node should return three partitions to it, with loads of
+/// 0, 50 and 500 units per second. The idle one goes at once. The second follows when B is no
+/// longer strained, or after 10 s. The third follows at least 1.5 s later, and waits again if the
+/// second has made B strained.
 public final class TransferSchedule {
     /// The pause between a partition's transfers. Each consecutive failure may block writes for
     /// about a second, and doubles it.
@@ -33,14 +56,16 @@ public final class TransferSchedule {
     private static final int DOUBLINGS_MAX = 4;
     private static final int HURRIED_MAX = 32;
 
-    /// The minimum time to lead, within which the control plane's advice may still prefer a node
-    /// that is stopping.
+    /// The minimum time for which this node leads a partition before it hands it on. The previous
+    /// leader may have given it away because it is stopping, and for a moment the control plane may
+    /// still name that node as the preferred leader.
     private static final long LED_NANOS_MIN = Duration.ofSeconds(2).toNanos();
 
     /// The wait after the transfer of a partition with load, until reports show its effect.
     private static final long SETTLE_NANOS = Duration.ofMillis(1500).toNanos();
 
-    /// A node that is strained may be merely far from its followers, so the wait for it ends.
+    /// The longest wait for a strained node. Its requests may be slow only because it is far from
+    /// its followers, and then it would count as strained for ever.
     private static final long STRAINED_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
     /// A partition with fewer capacity units per second is idle.

@@ -40,7 +40,8 @@ public final class CapacityMeters {
     /// The keyspaces that were used since their last sample, or whose rates have yet to fall to 0.
     private final DueQueue<Integer> active = new DueQueue<>();
 
-    /// The keyspaces with sampled keys, at time 0, after those that the last heartbeat left out.
+    /// The keyspaces with sampled keys to report. They are normally queued at time 0. Those that
+    /// did not fit into the last heartbeat are queued at an earlier time, so that they come first.
     private final DueQueue<Integer> withHotKeys = new DueQueue<>();
 
     /// All meters, in the order of their next report while idle.

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 final class KeySample {
     static final int SIZE = 1024;
 
-    /// No more keys than this can each have 5% of the requests.
+    /// The most keys in a report. It is enough for every key with at least 5% of the requests.
     static final int REPORTED_MAX = 20;
 
     /// Rarer keys are not reported: their counts are mostly sampling noise.

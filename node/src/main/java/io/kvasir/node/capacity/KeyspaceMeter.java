@@ -28,9 +28,9 @@ public final class KeyspaceMeter {
     private volatile String index = "";
     private volatile List<KeyspaceMeter> limitedIndexes = List.of();
 
-    /// The hashes of recently admitted transaction attempts; null before the first. Their other
-    /// partitions on this node must be admitted too, or a transaction that empties the bucket could
-    /// never complete.
+    /// The hashes of recently admitted transaction attempts; null before the first. Once one action
+    /// of an attempt is admitted, its other actions on this node are never throttled. Otherwise a
+    /// transaction whose first actions empty the bucket could never complete.
     private volatile @Nullable AtomicIntegerArray admittedAttempts;
 
     /// @param onUse called at the first use after a sample

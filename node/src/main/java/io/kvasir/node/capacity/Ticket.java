@@ -20,8 +20,9 @@ public final class Ticket {
     private final double advance;
     private final List<KeyspaceMeter> indexes;
 
-    /// If set, nothing was paid. That includes a request above an unenforced limit, so that the
-    /// bucket behaves as it would with enforcement.
+    /// The lack of units that this request met, or null. A request with a shortage pays nothing,
+    /// even if it is served because the limit is not enforced. The bucket then behaves just as it
+    /// would with enforcement.
     private final @Nullable Shortage shortage;
 
     /// The item's key or the range's start, for hot key samples; null if it is not sampled.

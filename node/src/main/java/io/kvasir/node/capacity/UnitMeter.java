@@ -11,8 +11,33 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The counters and token bucket for the reads, or the writes, of one keyspace on this node.
-/// Without a limit it takes no lock and reads no clock.
+/// The counters and the token bucket for the reads, or the writes, of one keyspace on this node.
+///
+/// A table's throughput limit applies to the whole cluster, but asking a central counter for every
+/// request would be too slow. So the control plane gives each node a *share* of the limit, as a
+/// rate, and the node admits requests from its own [TokenBucket]. Heartbeats report the meter's
+/// demand, by which the control plane adjusts the shares. A meter is in one of these states:
+///
+/// - *Unlimited*: it has no bucket, and only counts consumed units. It takes no lock and reads no
+///   clock.
+/// - *Observing*: it has a bucket, but the limit is not enforced. A shortage is only counted.
+/// - *Enforcing*: a request for which the bucket lacks units is throttled.
+///
+/// Invariants:
+///
+/// - Demand includes throttled requests. Otherwise a node with too small a share could never show
+///   that it needs more.
+/// - A change of the share keeps the bucket's balance, up to the five minutes of the new rate that
+///   a bucket can hold. A bucket is new only when a limit appears or its enforcement is switched,
+///   and then starts with up to ten seconds of the whole limit.
+/// - A request's cost is known only after it has run, so the balance can become negative. Later
+///   requests find a shortage until that debt is repaid.
+///
+/// Example: a table's limit is 100 write units per second, and this node's share is 25. Its bucket
+/// starts with 1,000 units. Clients use 75 units per second here, so it would be empty after 20 s.
+/// By then heartbeats have reported the demand, and the share has risen if other nodes need less.
+/// If it has not, a write of 5 units that finds the bucket empty is throttled, and told to retry in
+/// 200 ms.
 final class UnitMeter {
     /// A new bucket holds this many seconds of the whole limit, which lasts until shares settle.
     static final int INITIAL_SECONDS = 10;
@@ -97,7 +122,8 @@ final class UnitMeter {
                 return null;
             }
         }
-        // The next heartbeat can raise this node's share to the whole limit.
+        // Advise the shorter of two waits: until the bucket has the units at the present rate, or
+        // one second for a heartbeat to raise this node's share, plus the time at the whole limit.
         double seconds = Math.min(lack / now.share.getRate(), 1 + lack / now.share.getLimit());
         Duration wait = Duration.ofMillis((long) Math.ceil(seconds * 1000));
         Cause cause =

@@ -8,9 +8,32 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// The share of its full speed at which a node's background work may run. The share halves while
-/// client requests are slow, and recovers while they are fast. Each kind of work has a minimum, so
-/// none starves. Thread-safe.
+/// The controller that slows a node's background work down while its clients' requests are slow
+/// (decision 23). Thread-safe.
+///
+/// Compactions, snapshots, backfills and sweeps compete with requests for the disk and the
+/// processors. A fixed rate would be too high for a busy node and needlessly low for an idle one.
+/// The pacer keeps one *share* of full speed for all background work, between 1/16 and 1. When the
+/// share is read, and at most every 100 ms, it is adjusted by the requests since the last
+/// adjustment:
+///
+/// - *Slow*: more than 2% of them took over 10 ms. The share halves.
+/// - *Fast*: at most 2% did. The share grows by a quarter.
+/// - *Idle*: there were none. The share returns to 1.
+///
+/// A task keeps to its share by pausing after each step, in proportion to the time that the step
+/// took.
+///
+/// Invariants:
+///
+/// - Each kind of work gets at least the minimum of its [Priority], so none starves on a node that
+///   is slow for other reasons.
+/// - No pause is longer than 500 ms.
+///
+/// Example: a backfill runs at full speed, and requests become slow. After two adjustments the
+/// share is 1/4, so the backfill pauses for 6 ms after each 2 ms of work. Two more bring the share
+/// down to 1/16. That slows compactions further, but the backfill stays at its minimum of 1/4. Once
+/// requests are fast again, it takes 13 adjustments, or 1.3 s at best, to return to full speed.
 public final class BackgroundPacer implements AutoCloseable {
     static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -20,7 +43,8 @@ public final class BackgroundPacer implements AutoCloseable {
 
     private static final double RECOVERY = 1.25;
 
-    /// A step may have waited for an election, which is no reason for a long pause.
+    /// The longest pause. Pauses are proportional to a step's duration, and a step that merely
+    /// waited, for example for an election, would otherwise cause a very long one.
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// The longest that a scan keeps a processor between two pauses.
@@ -76,7 +100,8 @@ public final class BackgroundPacer implements AutoCloseable {
         }
     }
 
-    /// The mean of the latencies since an earlier call, at least half a second ago; 0 for none.
+    /// Returns the mean request latency of the last completed period, or 0 if it had no requests. A
+    /// call ends the current period if that has lasted at least half a second.
     public synchronized long meanLatencyNanos() {
         long now = nanos.getAsLong();
         if (now - meanSinceNanos >= 5 * INTERVAL_NANOS) {

@@ -5,9 +5,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A node's estimate of the cluster time: the control plane's last report, advanced by the
-/// monotonic clock. Timestamps therefore do not jump with the machine's clock, and one fast clock
-/// cannot expire items early.
+/// A node's estimate of the cluster time, which is the median of the nodes' clocks (decision 35).
+///
+/// A partition's versions are timestamps that only increase. If a leader took them from a machine
+/// clock that jumps a day ahead, they would stay ahead for a day, and items would expire a day
+/// early. So the node takes the time from the control plane's responses to its heartbeats, and
+/// advances it with its monotonic clock.
+///
+/// A response is already old when it arrives. It shows only that the cluster time lies in an
+/// interval: from the reported time, to that time plus the control plane's own lag and the
+/// heartbeat's round trip. The clock is in one of these states:
+///
+/// - *Unset*: there has been no report. Timestamps use the machine's clock. Nothing expires, unless
+///   the node has no control plane.
+/// - *Restored*: only a report to an earlier process is known. Timestamps still use the machine's
+///   clock, and TTL goes no further than that report plus the time since it was restored.
+/// - *Set*: the first report has moved the machine's time into its interval. If that time was more
+///   than 100 ms past the interval, the estimate began at the interval's start instead.
+///
+/// Invariants:
+///
+/// - Once set, the estimate changes only if it lies outside a report's interval, and only to the
+///   nearer end. A slow response widens the interval, so it never sets a correct estimate back.
+/// - The time for TTL is never later than the machine's clock or the estimate, so one wrong clock
+///   cannot delete an item early.
+///
+/// Example: a response reports 10,000 ms with a lag of at most 20 ms, and its round trip took 30
+/// ms. The cluster time is then between 10,000 and 10,050. An estimate of 10,030 is kept. One of
+/// 9,900 becomes 10,000, and one of 10,400 becomes 10,050.
 public final class ClusterClock {
     /// How far a synchronized clock may be ahead. Such a clock is set back only by its excess, not
     /// by the whole delay of a slow first report.

@@ -90,9 +90,12 @@ public record DiskAdmission(String self, LocalDisk disk, IntFunction<String> tab
                             ? DiskPressure.EXHAUSTED
                             : DiskPressure.FULL;
             case LoadCommand _ -> DiskPressure.FULL;
-            // An index receives deletes only after the puts of earlier writes.
+            // Puts into an index are accepted for longer than writes to tables. An index receives
+            // changes in order, so rejecting them would also hold up the deletes that free space.
             case FeedStep step -> step.puts().isEmpty() ? DiskPressure.EXHAUSTED : DiskPressure.LOW;
-            // Its actions are not known here, and the records of rejected ones also take space.
+            // A begin step does not say whether its transaction adds or deletes items, so it is
+            // accepted for longer than a put. But it stores a record even if the transaction is
+            // rejected, so it stops earlier than a delete.
             case TransactionStep.Begin _ -> DiskPressure.LOW;
             case TransactionStep step ->
                     step.actions().stream()

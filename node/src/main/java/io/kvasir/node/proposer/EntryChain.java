@@ -16,9 +16,33 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A pipeline of log entries, each evaluated on the state that its predecessor will produce. If one
-/// takes no effect, the chain is broken and its successors take none either. Once all outcomes are
-/// known, a new chain starts from the applied state.
+/// A sequence of a leader's log entries, each evaluated on the state that its predecessor will
+/// produce.
+///
+/// The [Proposer] evaluates an entry before the previous one has been applied, so it reads through
+/// an [Overlay] of the mutations in flight. Entries carry results, not commands. If an entry were
+/// applied without its predecessor, it would store values that were computed from writes that never
+/// happened. Each entry therefore names its term, its epoch and the number of its predecessor, and
+/// replicas ignore it unless all three match their state.
+///
+/// A chain is in one of these states:
+///
+/// - *Open*: further entries may be evaluated on it.
+/// - *Blocked*: its latest entry is exclusive, and nothing is evaluated until that has a result.
+/// - *Broken*: one of its entries took no effect, or has an unknown outcome. This is final. Once
+///   all its entries have a result, the proposer starts a new chain from the applied state, and
+///   first evaluates the operations in `retries` again.
+///
+/// Invariants:
+///
+/// - An entry is applied to exactly the state that it was evaluated on, or not at all.
+/// - Entry numbers are not reused within a term, even by a new chain, so an entry cannot be
+///   mistaken for another's predecessor.
+///
+/// Example: a counter is 5 after entry 10. Entry 11 increments it to 6. Entry 12 reads 6 from the
+/// overlay, stores 7, and names 11 as its predecessor. The log rejects entry 11 but commits entry
+/// 12, which every replica ignores, because its last applied entry is 10. A new chain evaluates
+/// both increments again, as entry 13 after entry 10, and the counter becomes 7.
 final class EntryChain {
     final long term;
     final Overlay overlay = new Overlay();

@@ -35,7 +35,9 @@ final class EntryInvariants {
         checkMutations(proposal.state(), proposal.entry().mutations(), isExclusive);
     }
 
-    /// A deposed leader may already have applied the versions of a later term.
+    /// Checks that versions do not decrease. The check is skipped if the last applied entry is of
+    /// another term, because a deposed leader may already have applied its successor's higher
+    /// versions.
     private static void checkVersion(PartitionState state, Entry entry) {
         if (state.applied().term() == entry.term() && entry.hybridTime() < state.hybridTime()) {
             throw Invariant.VERSION_ORDER.violated(

@@ -95,7 +95,8 @@ final class ProposalQueue {
         return first.isEmpty() ? arrivals.poll() : first.poll();
     }
 
-    /// Takes the operation out of `arrivals`, where another thread could still displace it.
+    /// Returns the next operation and leaves it at the front. It is moved from `arrivals` to
+    /// `first`, because in `arrivals` another thread could displace it before the following `poll`.
     @Nullable Operation peek() {
         Operation next = poll();
         if (next != null) {

@@ -30,20 +30,49 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The single writer of a partition's leader. It drains the queued operations, evaluates them in
-/// order against the store and its own in-flight results, and proposes them as one log entry (group
-/// commit). While an entry is in flight, operations accumulate for the next, so batches grow with
-/// the load. The next entry is pipelined if the one in flight has few operations or is full.
+/// The single writer of a partition's leader, which turns queued operations into log entries and
+/// returns their outcomes.
+///
+/// A conditional write must see every write before it, but replicating an entry takes a round trip
+/// and a disk sync. With one write per entry and one entry at a time, that latency would limit a
+/// partition's throughput. The proposer instead evaluates all queued operations in order, against
+/// the store and the results of its own entries in flight, and proposes them as one entry (group
+/// commit). Operations accumulate while an entry is in flight, so batches grow with the load.
+///
+/// It is in one of these states:
+///
+/// - *Not leading*: it rejects all operations.
+/// - *Ready*: it proposes as soon as there is work. Either no entry is in flight, or one is, and
+///   that has at most four operations or is full.
+/// - *Waiting*: two entries are in flight, or one that is neither small nor full.
+/// - *Blocked*: an exclusive entry, such as a split, is in flight, or is next and waits for the
+///   entries before it.
+/// - *Broken*: an entry took no effect or has an unknown outcome, so later entries may rest on a
+///   wrong state. When all have a result, a new [EntryChain] starts from the applied state.
+///
+/// Invariants:
+///
+/// - Every operation gets exactly one outcome.
+/// - The outcome of an operation in an entry, even a failed condition, is returned only after that
+///   entry has been applied. Until then it may depend on writes that never take effect.
+/// - An operation goes into another entry only if its last one certainly took no effect, and into
+///   at most four in all. If the entry's outcome is unknown, so is that of each operation that
+///   changed something.
+///
+/// Example: a put arrives at an idle partition and is proposed at once. So is a second, because the
+/// entry in flight is small. A hundred more arrive and wait, because two entries are in flight.
+/// When the first entry has been applied, the hundred become one entry. Later operations wait for
+/// that entry to be applied, and form the next batch.
 ///
 /// This class runs the loop: it follows leadership, decides when to propose, and completes or
-/// retries operations when their entry resolves. [ProposalQueue] orders the waiting work, and
+/// retries operations when their entry has a result. [ProposalQueue] orders the waiting work, and
 /// [EntryComposer] turns it into entries. `chain` and `composer` belong to the thread that runs the
-/// loop; `scheduled` admits only one at a time.
+/// loop; `scheduled` admits only one such thread at a time.
 public final class Proposer {
     private static final int ENTRIES_IN_FLIGHT_MAX = 2;
 
-    /// With so few operations in flight, there is no load to batch. Waiting anyway makes entries
-    /// only 10% fuller, which gains nothing.
+    /// The next entry does not wait for one that has at most this many operations. So few show that
+    /// there is little load to batch, and waiting would make entries only 10% fuller.
     private static final int FEW_OPERATIONS = 4;
 
     private static final int EVALUATIONS_MAX = 4;

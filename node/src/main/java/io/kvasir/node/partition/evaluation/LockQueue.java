@@ -20,12 +20,36 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// A leader's bounded queue of operations that wait for locked items (decision 45). A waiter has
-/// had no effect and is evaluated again when it leaves, so to the protocol it is a delayed message.
+/// A leader's queue of operations that wait for items which transactions have locked (decision 45).
 ///
-/// An operation waits for its highest unavailable key, and reserves its keys above that against
-/// prepares. Otherwise one with several busy keys might never find them all free. Every wait is
-/// thus for a key below all that the waiter holds, which rules out deadlocks.
+/// An operation that meets a lock could be rejected, and retry after a pause. Under contention most
+/// log entries would then belong to failed attempts, and items would sit idle while their
+/// contenders pause. Here the operation waits at the leader, and is evaluated again right after the
+/// step that releases the lock. A waiter has had no effect, so to the transaction protocol it is
+/// just a delayed message, and the queue need not be stored.
+///
+/// An operation waits for the highest of its keys that is unavailable. It *reserves* its keys above
+/// that one, so that other prepares that can wait do not lock them meanwhile. Otherwise an
+/// operation with several busy keys might never find them all free at once. It leaves the queue, to
+/// be evaluated again, when:
+///
+/// - the lock or reservation that it waits for is released ([#releasedBy]);
+/// - its wait of at most 500 ms is over ([#expiredAt]), and it then gets a conflict if the lock is
+///   still there;
+/// - the leader changes, starts again after a failed entry, or proposes an exclusive entry such as
+///   a split ([#drain]).
+///
+/// Invariants:
+///
+/// - Every wait is for a key below all that the waiter has reserved. Coordinators let a step wait
+///   only if its transaction locks no lower key elsewhere. Waits therefore cannot form a cycle.
+/// - At most 256 operations wait. None waits for a lock that is 500 ms old, or if one of its
+///   conditions has failed.
+///
+/// Example: transaction 1 has locked item B. Transaction 2 prepares B and D, so it waits for B and
+/// reserves D. Transaction 3 prepares D, which is not locked, but waits for that reservation. When
+/// transaction 1 releases B, both leave the queue. Transaction 2 has waited longer, so it goes
+/// first and locks B and D. Transaction 3 then waits for the lock on D.
 ///
 /// @param <T> an operation
 public final class LockQueue<T> {

@@ -15,11 +15,38 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The evaluator of the steps that read or change a transaction record.
+/// The evaluator of the steps that read or change a [TransactionRecord], which decides whether a
+/// transaction commits (decision 10).
 ///
-/// A recorded decision is final, and a later caller receives it. Attempts have increasing numbers,
-/// and a record never begins an attempt that it has already rejected, begun or aborted, so a late
-/// `Begin` has no effect.
+/// A coordinator may try to commit while another router, which takes it for dead, tries to abort.
+/// Their messages can also be delayed or duplicated. All these steps pass through the log of the
+/// partition that holds the record, so the first decision wins, and every later step is told that
+/// decision.
+///
+/// A transaction can have several attempts, with increasing numbers. The record describes one of
+/// them, and is in one of these states:
+///
+/// - Absent: begin makes it `PENDING`. A transaction within one partition makes it `COMMITTED` or
+///   `ABORTED` in a single step. A decision for an attempt that has not begun makes it `ABORTED`.
+/// - `PENDING`: a decision for this attempt makes it `COMMITTED` or `ABORTED`. No other attempt can
+///   begin.
+/// - `COMMITTED`: this is final. The record expires ten minutes after it is marked as finished,
+///   which means that all partitions have applied their changes.
+/// - `ABORTED`: this is final for the attempt, but an attempt with a higher number can replace the
+///   record. Otherwise it expires ten minutes after its last change.
+///
+/// Invariants:
+///
+/// - While the record exists, at most one attempt of the transaction commits.
+/// - The record keeps the highest attempt number that it has begun, aborted or rejected
+///   (`refusedTo`), and begins only a higher one. An attempt that was reported as aborted can
+///   therefore never commit later.
+///
+/// Example: attempt 1 locks an item in another partition, but its begin step is delayed. Three
+/// seconds later, a router finds the lock and asks to abort the attempt. There is no record, so an
+/// `ABORTED` one is stored, and the router removes the lock. The begin step then arrives, and gets
+/// that record back instead of starting the attempt. The coordinator continues with attempt 2,
+/// which replaces the record with a `PENDING` one.
 final class RecordEvaluator {
     private RecordEvaluator() {}
 

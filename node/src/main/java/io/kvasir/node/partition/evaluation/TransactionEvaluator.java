@@ -21,10 +21,32 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The evaluator of transaction steps, which turns each into mutations.
+/// The evaluator of transaction steps on a partition's leader, which turns each step into mutations
+/// (decision 10). [RecordEvaluator] handles the transaction record; this class handles the items
+/// and their locks.
 ///
-/// Any step may arrive twice, late, or after another party has recovered the transaction. It then
-/// changes nothing that contradicts the transaction record.
+/// Between checking an item's condition and learning the transaction's outcome, a partition must
+/// keep the item unchanged, and must stay able to apply the change even after a crash or a new
+/// election. So a lock is a replicated [LockRecord], which holds the item's new value. An item is
+/// in one of two states:
+///
+/// - *Unlocked*: a prepare step whose conditions hold locks it. An execute or commit step writes it
+///   directly, in the same entry as the record's decision.
+/// - *Locked*: it keeps its old value, and other transactions get a conflict. A resolve step of the
+///   same attempt removes the lock, and stores the new value if the attempt has committed.
+///
+/// Invariants:
+///
+/// - A step locks or writes all its items, or none.
+/// - Any step may arrive twice, late, or after another party has recovered the transaction. A
+///   repeated prepare finds its own lock and returns that lock's version, and a repeated resolve
+///   finds no lock.
+/// - A locked value is applied only if the lock's version is the one in the committed record.
+///
+/// Example: a prepare locks item Z at version 50. The transaction commits with that version in its
+/// record, Z is resolved, and a client then overwrites Z. Now a delayed duplicate of the prepare
+/// arrives, and locks Z again, at version 90. Recovery finds the record committed, but with version
+/// 50 for Z. It removes the lock without applying it, so the client's write survives.
 public final class TransactionEvaluator {
     private TransactionEvaluator() {}
 
@@ -225,7 +247,9 @@ public final class TransactionEvaluator {
 
     private static StepEvaluation resolve(
             TransactionStep.Resolve resolve, long version, Function<Bytes, @Nullable Bytes> view) {
-        // A commit version that this partition's clock has not passed is too far ahead to use.
+        // The items get the transaction's commit version, if this partition's own version has
+        // passed it. If it has not, the commit version was too far ahead to adopt, and the items
+        // get this partition's version instead.
         boolean isPassed = resolve.version() != 0 && resolve.version() < version;
         long given = isPassed ? resolve.version() : version;
         List<Mutation> mutations = new ArrayList<>();

@@ -30,9 +30,38 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The log entries that split a partition in two. The split entry is an exclusive entry: entries
-/// evaluated in the previous epoch have no effect after it, so the child's range does not change
-/// between that index and the start of the child's own log.
+/// The mutations that split a partition in two (decision 11). The *parent* keeps the keys below the
+/// split key, and a new partition, the *child*, gets the others.
+///
+/// The child is a new Raft group, and its replicas must all start with the same data, although each
+/// node creates its replica at a different time and may crash while doing so. No data is sent for
+/// that. One entry in the parent's log fixes the child's contents, and each replica builds the
+/// child from its own copy of the parent. A split has these stages:
+///
+/// 1. *Requested*: the control plane has assigned the child's id, for the parent's current epoch.
+///    The leader can still give up ([#giveUp]), which uses up that epoch.
+/// 2. *Committed*: the split entry ([#split]) has shrunk the parent's range, increased its epoch,
+///    and stored a [SplitManifest] with the child's range and members.
+/// 3. *Seeded*, on each replica: a copy of the parent's store has become the child's first state
+///    ([#seed]), and the child's Raft group has started. A replica that got the manifest in a
+///    snapshot of the parent starts an empty child instead, which receives its own snapshot.
+/// 4. *Done*, on each replica: the manifest is marked as done, and the parent has deleted the
+///    child's keys.
+///
+/// Invariants:
+///
+/// - The split entry is exclusive, and replicas ignore entries that were evaluated in an earlier
+///   epoch. The child's items therefore do not change between that entry and the start of the
+///   child's own log, and a replica can take as long as it needs.
+/// - A request applies to one epoch, so repeating it never splits a partition twice.
+/// - Locks, tokens and transaction records move with their items, so transactions and retries
+///   continue in the child.
+///
+/// Example: partition 4 holds the keys from A to Z at epoch 2, and is split at M. After the split
+/// entry it holds the keys below M, at epoch 3. A queued write to P is now rejected as being for
+/// the wrong partition, and its router retries it at the child. A follower that crashes before it
+/// has seeded the child finds the manifest after its restart, or applies the entry again, and
+/// builds the same child as the others.
 public final class Splits {
     private Splits() {}
 
@@ -153,7 +182,9 @@ public final class Splits {
                 });
         StrayEntries.ofForeignTables(manifest.range())
                 .forEach(place -> mutations.add(RangeData.deletion(place)));
-        // Later change records of the parent would move a reader past the child's own changes.
+        // The copy may include change records that the parent wrote after the split. A reader of
+        // the child that saw them would advance beyond the child's own first changes, and miss
+        // those.
         if (manifest.bornAt() != 0) {
             Bytes later = ChangeRecord.position(manifest.bornAt() + 1, Bytes.EMPTY);
             for (KeyspaceId table : KeyRanges.sharedTables(manifest.range())) {
