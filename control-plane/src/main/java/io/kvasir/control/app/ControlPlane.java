@@ -276,7 +276,7 @@ public final class ControlPlane implements AutoCloseable {
         Reconciler reconciler = closing.add(core.reconciler);
         Console console = console(parts, reconciler, closing);
         PeersService peersService = peersService(parts, console);
-        Consumer<Roster> polled = roster -> publish(parts, roster, signer.isPresent());
+        Consumer<Roster> polled = pollListener(parts, signer.isPresent());
         VoterChanges membership =
                 new VoterChanges(
                         parts.log(), parts.client(), peersService, parts.cluster(), polled);
@@ -367,6 +367,15 @@ public final class ControlPlane implements AutoCloseable {
                 parts.servers().own(),
                 parts.config().holdLevel(),
                 parts.peers());
+    }
+
+    private static Consumer<Roster> pollListener(Parts parts, boolean isManaged) {
+        RivalControlPlanes rivals = new RivalControlPlanes(parts.config().id());
+        parts.servers().recordRivals(rivals::problems);
+        return roster -> {
+            rivals.record(roster, parts.cluster().isLeading(), parts.cluster().nowNanos());
+            publish(parts, roster, isManaged);
+        };
     }
 
     private static void publish(Parts parts, Roster roster, boolean isManaged) {

@@ -93,6 +93,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                         .setId(self.node().value())
                         .setStorageId(self.storage().value())
                         .setRunning(status.role() != ReplicaStatus.Role.STOPPED)
+                        .setLeading(status.leadership().ready())
                         .setTls(tls.get())
                         .setServer(own.server())
                         .setSelfCheck(own.selfCheck())

@@ -21,6 +21,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The control planes as one poll found them, and the rules for changing the voters. Pure.
@@ -35,6 +36,26 @@ record Roster(
         ClusterState state) {
     List<Member> members() {
         return List.copyOf(voters.keySet());
+    }
+
+    List<ReplicaId> replicas() {
+        return members().stream().map(Member::replica).toList();
+    }
+
+    /// The control planes of this cluster that lead other members than the voters. A build before
+    /// 0.6.0 does not say whether it leads, but one that is its own only member elects itself.
+    List<IdentifyResponse> rivals() {
+        Set<String> own = replicas().stream().map(ReplicaId::toString).collect(Collectors.toSet());
+        return running.values().stream()
+                .filter(IdentifyResponse::getRunning)
+                .filter(each -> each.getCluster() == state.id().map(ClusterId::value).orElse(0L))
+                .filter(each -> each.getLeading() || isSole(each))
+                .filter(each -> !Set.copyOf(each.getMembersList()).equals(own))
+                .toList();
+    }
+
+    private static boolean isSole(IdentifyResponse peer) {
+        return peer.getMembersList().equals(List.of(peer.getId() + "." + peer.getStorageId()));
     }
 
     boolean isUp(Member voter) {
@@ -136,6 +157,9 @@ record Roster(
             return Optional.of("stop it; it belongs to cluster " + new ClusterId(cluster));
         } else if (!Level.ofWire(self.getLevel()).has(state.level())) {
             return Optional.of("upgrade it; the cluster is at level " + state.level());
+        } else if (cluster != 0 && !rivals().isEmpty()) {
+            // Adding it could overwrite commands that only the other leader's side has.
+            return Optional.of("keep its data directory; the control plane has two leaders");
         } else if (!self.getRunning()) {
             return Optional.of("wait until it has started; stop it if it was removed");
         } else if (voters.size() == 1 && !self.getPeersList().containsAll(entries())) {
@@ -161,7 +185,7 @@ record Roster(
     }
 
     private Stream<Peer> waiting() {
-        List<ReplicaId> replicas = members().stream().map(Member::replica).toList();
+        List<ReplicaId> replicas = replicas();
         return running.keySet().stream().filter(each -> !replicas.contains(replica(each)));
     }
 

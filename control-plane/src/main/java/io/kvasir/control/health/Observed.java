@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -20,6 +21,7 @@ public final class Observed {
     private final TreePMap<NodeId, NodeReport> reports;
     private final TreePMap<NodeId, ClockReading> promptClocks;
     private final TreePMap<PartitionId, GroupReport> groups;
+    private final RivalLeaders rivals;
     private final ControlPlanePoll controlPlanes;
     private final SlowNodes slowNodes;
     private final TreePSet<NodeId> avoided;
@@ -29,6 +31,7 @@ public final class Observed {
             TreePMap<NodeId, NodeReport> reports,
             TreePMap<NodeId, ClockReading> promptClocks,
             TreePMap<PartitionId, GroupReport> groups,
+            RivalLeaders rivals,
             ControlPlanePoll controlPlanes,
             SlowNodes slowNodes,
             TreePSet<NodeId> avoided) {
@@ -38,6 +41,7 @@ public final class Observed {
         this.reports = reports;
         this.promptClocks = promptClocks;
         this.groups = groups;
+        this.rivals = rivals;
         this.controlPlanes = controlPlanes;
     }
 
@@ -50,6 +54,7 @@ public final class Observed {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
+                RivalLeaders.NONE,
                 ControlPlanePoll.NONE,
                 SlowNodes.NONE,
                 TreePSet.empty());
@@ -74,6 +79,7 @@ public final class Observed {
                 reports.plus(node, report),
                 withPromptClock(report),
                 changed,
+                rivals.with(report, reports, groups),
                 controlPlanes,
                 slowNodes,
                 isStopping(report) ? avoided.plus(node) : avoided);
@@ -103,6 +109,7 @@ public final class Observed {
                 reports,
                 promptClocks,
                 groups,
+                rivals,
                 controlPlanes,
                 verdict,
                 shunned.plusAll(resting));
@@ -131,7 +138,8 @@ public final class Observed {
     }
 
     public Observed withControlPlanes(ControlPlanePoll poll) {
-        return new Observed(sinceNanos, reports, promptClocks, groups, poll, slowNodes, avoided);
+        return new Observed(
+                sinceNanos, reports, promptClocks, groups, rivals, poll, slowNodes, avoided);
     }
 
     /// Has no levels until the control planes have been polled.
@@ -178,6 +186,11 @@ public final class Observed {
     /// Groups whose leader is known.
     public NavigableMap<PartitionId, GroupReport> groups() {
         return groups;
+    }
+
+    /// The partitions in which two leaders keep claiming different members.
+    public SortedMap<PartitionId, RivalLeaders.Rivals> rivalLeaders(long nowNanos) {
+        return rivals.lasting(reports, nowNanos);
     }
 
     /// Whether no group changed between the two views. O(1), because reports that change no group

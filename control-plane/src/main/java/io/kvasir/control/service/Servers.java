@@ -54,6 +54,7 @@ public final class Servers {
     private final Map<String, CheckedServer> peers = new ConcurrentHashMap<>();
     private volatile Supplier<List<CheckedServer>> routers = List::of;
     private volatile Supplier<List<HealthProblem>> membership = List::of;
+    private volatile Supplier<List<HealthProblem>> rivals = List::of;
     private volatile Supplier<Collection<HealthProblem>> problems = List::of;
 
     public Servers(
@@ -85,6 +86,7 @@ public final class Servers {
     public HealthReport health(PlacementLimits limits) {
         List<HealthProblem> reported = new ArrayList<>();
         orphans.problem(cluster.snapshot()).ifPresent(reported::add);
+        reported.addAll(rivals.get());
         reported.addAll(membership.get());
         reported.addAll(problems.get());
         cluster.scrubs().problems(cluster.snapshot()).forEach(reported::add);
@@ -105,6 +107,11 @@ public final class Servers {
         Registry registry = cluster.snapshot().state().registry();
         Stream<CheckedServer> seen = Stream.concat(members().stream(), routers.get().stream());
         return registry.exists() ? MachineHealth.servers(registry, seen.toList()) : seen;
+    }
+
+    /// Sets the source of the problems with other leaders of the control planes' group.
+    public void recordRivals(Supplier<List<HealthProblem>> found) {
+        rivals = found;
     }
 
     public void recordMembership(Supplier<List<HealthProblem>> found) {

@@ -65,6 +65,7 @@ public final class ClusterHealth {
         } else {
             health.checkPartitions();
             DamagedPartitions.problem(snapshot).ifPresent(health.problems::add);
+            health.problems.addAll(SplitMembership.ofPartitions(snapshot));
         }
         health.checkRegions();
         health.checkStreams();

@@ -126,6 +126,52 @@ class RosterTest {
         assertThat(voters("abc").levels(0).holders()).containsExactly("b");
     }
 
+    @Test
+    void reportsAnOlderBuildThatStaysItsOwnOnlyMember() {
+        run("abc", "abc");
+        self("a").addMembers("a.s");
+        RivalControlPlanes rivals = new RivalControlPlanes("b");
+
+        assertThat(poll(rivals, "abc", 0)).isEmpty();
+        assertThat(poll(rivals, "abc", 9)).isEmpty();
+        HealthProblem problem = poll(rivals, "abc", 10).getFirst();
+
+        assertThat(problem.getCode()).isEqualTo("split-membership");
+        assertThat(problem.getReason())
+                .endsWith("two leaders, b with members [a, b, c] and a with members [a]");
+        assertThat(problem.getNextStep()).startsWith("stop a now");
+    }
+
+    @Test
+    void aLeaderThatIsAloneNamesItselfAndAddsNoneOfTheOtherSide() {
+        run("abc", "abc");
+        self("b").setLeading(true).addAllMembers(List.of("a.s", "b.s", "c.s"));
+        RivalControlPlanes rivals = new RivalControlPlanes("a");
+
+        poll(rivals, "a", 0);
+
+        assertThat(poll(rivals, "a", 10).getFirst().getNextStep()).startsWith("stop a now");
+        assertThatThrownBy(() -> voters("a").adding("c")).hasMessageContaining("two leaders");
+    }
+
+    @Test
+    void deposedRemovedAndForeignControlPlanesAreNoRivals() {
+        run("abcd", "abc");
+        self("c").addAllMembers(List.of("a.s", "b.s", "c.s"));
+        self("d").addMembers("d.s").setLeading(true).setCluster(CLUSTER + 1);
+        RivalControlPlanes rivals = new RivalControlPlanes("b");
+
+        for (int second = 0; second < 30; second++) {
+            self("c").setLeading(second % 5 != 0);
+            assertThat(poll(rivals, "ab", second)).isEmpty();
+        }
+    }
+
+    private List<HealthProblem> poll(RivalControlPlanes rivals, String voters, int second) {
+        rivals.record(voters(voters), true, second * 1_000_000_000L);
+        return rivals.problems();
+    }
+
     private void run(String ids, String peers) {
         for (String id : letters(ids)) {
             running.put(
