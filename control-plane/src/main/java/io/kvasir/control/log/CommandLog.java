@@ -100,9 +100,13 @@ public final class CommandLog implements AutoCloseable {
     /// Submits a command. The future never fails, and completes immediately on a non-leader.
     public CompletableFuture<CommandResult> submit(Command command) {
         CompletableFuture<CommandResult> result = new CompletableFuture<>();
-        if (closed) {
+        Waiting waiting = new Waiting(command, result, Timer.start(meters));
+        boolean isQueued = queue.offer(waiting);
+        // Checked after the offer: the writer's final drain sees all that was queued while the log
+        // was open. The thread that takes a command from the queue gives it its result.
+        if (closed && (!isQueued || queue.remove(waiting))) {
             result.complete(new CommandResult.NotLeader("closing"));
-        } else if (!queue.offer(new Waiting(command, result, Timer.start(meters)))) {
+        } else if (!isQueued) {
             result.complete(
                     new CommandResult.Overloaded(
                             WAITING_MAX + " commands are already queued; retry later"));

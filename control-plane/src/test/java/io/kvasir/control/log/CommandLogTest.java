@@ -10,6 +10,9 @@ import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.TableName;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.runtime.time.Timers;
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MockClock;
+import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,6 +110,29 @@ class CommandLogTest {
                                         .isEqualTo(ErrorCode.TABLE_ALREADY_EXISTS));
         log.readBarrierPasses = false;
         assertThat(commands.submit(other).join()).isInstanceOf(CommandResult.NotLeader.class);
+    }
+
+    /// `submit` reads the meters' clock just before it enqueues.
+    @Test
+    void commandThatRacesWithCloseGetsAResult() {
+        commands.close();
+        Clock closing =
+                new MockClock() {
+                    @Override
+                    public long monotonicTime() {
+                        commands.close();
+                        return 0;
+                    }
+                };
+        commands =
+                new CommandLog(
+                        log,
+                        stateMachine::state,
+                        Timers.SYSTEM,
+                        new SimpleMeterRegistry(SimpleConfig.DEFAULT, closing));
+
+        assertThat(commands.submit(create("orders")))
+                .isCompletedWithValue(new CommandResult.NotLeader("closing"));
     }
 
     private static Command create(String name) {
