@@ -64,7 +64,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -276,10 +275,7 @@ public final class ControlPlane implements AutoCloseable {
         Reconciler reconciler = closing.add(core.reconciler);
         Console console = console(parts, reconciler, closing);
         PeersService peersService = peersService(parts, console);
-        Consumer<Roster> polled = pollListener(parts, signer.isPresent());
-        VoterChanges membership =
-                new VoterChanges(
-                        parts.log(), parts.client(), peersService, parts.cluster(), polled);
+        VoterChanges membership = voterChanges(parts, peersService, signer.isPresent());
         List<BindableService> services = services(parts, core, peersService, membership);
         services.addAll(machines(parts, core, membership, signer, closing));
         RpcServer rpc =
@@ -369,13 +365,22 @@ public final class ControlPlane implements AutoCloseable {
                 parts.peers());
     }
 
-    private static Consumer<Roster> pollListener(Parts parts, boolean isManaged) {
+    private static VoterChanges voterChanges(Parts parts, PeersService own, boolean isManaged) {
         RivalControlPlanes rivals = new RivalControlPlanes(parts.config().id());
         parts.servers().recordRivals(rivals::problems);
-        return roster -> {
-            rivals.record(roster, parts.cluster().isLeading(), parts.cluster().nowNanos());
-            publish(parts, roster, isManaged);
-        };
+        return new VoterChanges(
+                parts.log(),
+                parts.peers(),
+                peer ->
+                        peer.equals(parts.peers().self())
+                                ? Optional.of(own.describe())
+                                : parts.client().identify(peer),
+                parts.cluster(),
+                roster -> {
+                    rivals.record(roster, parts.cluster().isLeading(), parts.cluster().nowNanos());
+                    publish(parts, roster, isManaged);
+                },
+                VoterChanges.Timing.DEFAULT);
     }
 
     private static void publish(Parts parts, Roster roster, boolean isManaged) {

@@ -15,25 +15,48 @@ import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A loop that polls the control planes and, on the leader, changes the voters. Commands run on its
-/// thread, each after a poll of its own. Every change is one Raft configuration change, so a crash
-/// leaves either the old voters or the new ones.
+/// A loop that polls the control planes and, on the leader, changes the voters.
+///
+/// Commands run on the loop's thread, one at a time, each after a poll of its own. Every change is
+/// one Raft configuration change, so a crash leaves either the old voters or the new ones. Raft
+/// replies only once a new voter has copied the state and the change is committed, which can take
+/// long. Health, the cluster level and the addresses of the voters all depend on the polls, so the
+/// thread keeps polling while it waits.
+///
+/// A change ends in one of these ways:
+///
+/// - *Done*: the new voters are committed.
+/// - *Rejected*: Raft gave up, and this member still leads the same voters in the same term.
+/// - *Unknown*: Raft gave up in any other situation, or has not replied within the time limit. In
+///   the latter case the change is *unfinished*. It is not aborted, since it may just be slow.
+///
+/// While a change is unfinished, no other begins, and no command is judged by the members that the
+/// log reports, because they may not be committed.
+///
+/// Example: `add cp4` has no reply after two minutes, and returns `OUTCOME_UNKNOWN`. A second `add
+/// cp4` returns the same at once, and `remove cp2` is rejected. A minute later cp4 has caught up,
+/// and a third `add cp4` succeeds without a change.
 final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
-    private static final long PERIOD_MILLIS = 1_000;
 
     /// The pause until a sole member leads. A new cluster's level waits for the first round.
     private static final long STARTUP_PERIOD_MILLIS = 20;
@@ -41,25 +64,45 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
     private static final int WAITING_MAX = 8;
 
+    /// @param period the pause between polls
+    /// @param changeMax the wait for a change of members
+    /// @param transferMax the wait for a transfer of the leadership
+    record Timing(Duration period, Duration changeMax, Duration transferMax) {
+        /// A new voter may take a minute to fetch the state, and must then catch up with the log.
+        static final Timing DEFAULT =
+                new Timing(Duration.ofSeconds(1), Duration.ofMinutes(2), Duration.ofSeconds(10));
+    }
+
+    /// @param ids the control planes that it adds, removes or replaces
+    private record Change(List<String> ids, Future<MembershipResult> reply) {}
+
     private final ReplicatedLog log;
-    private final PeerClient client;
-    private final PeersService own;
+    private final PeerDirectory directory;
+    private final Function<Peer, Optional<IdentifyResponse>> identify;
+    private final Timing timing;
     private final LiveCluster cluster;
     private final Consumer<Roster> listener;
     private volatile List<String> responding = List.of();
+
+    /// Used only on the loop's thread.
+    private Optional<Change> lastChange = Optional.empty();
+
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofVirtual().name("control-members").factory());
 
+    /// @param identify polls a control plane, which may be this one; empty if it does not respond
     VoterChanges(
             ReplicatedLog log,
-            PeerClient client,
-            PeersService own,
+            PeerDirectory directory,
+            Function<Peer, Optional<IdentifyResponse>> identify,
             LiveCluster cluster,
-            Consumer<Roster> listener) {
+            Consumer<Roster> listener,
+            Timing timing) {
         this.log = log;
-        this.client = client;
-        this.own = own;
+        this.directory = directory;
+        this.identify = identify;
+        this.timing = timing;
         this.cluster = cluster;
         this.listener = listener;
     }
@@ -79,24 +122,29 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
 
     private void round() {
         boolean leads = log.leadership().ready();
+        boolean mayRepair = leads && unfinished().isEmpty();
         try {
             Roster roster = poll();
-            roster.repair().filter(_ -> leads).ifPresent(wanted -> change(roster, wanted));
+            Optional<List<Member>> wanted = roster.repair().filter(_ -> mayRepair);
+            if (wanted.isPresent()) {
+                change(roster, wanted.get());
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+            return;
         } catch (RuntimeException failed) {
             LOG.warn("Retrying the poll or change of control planes: {}", failed.toString());
         }
-        boolean isStarting = client.directory().all().size() == 1 && !leads;
-        long pause = isStarting ? STARTUP_PERIOD_MILLIS : PERIOD_MILLIS;
+        boolean isStarting = directory.all().size() == 1 && !leads;
+        long pause = isStarting ? STARTUP_PERIOD_MILLIS : timing.period().toMillis();
         var _ = thread.schedule(this::round, pause, TimeUnit.MILLISECONDS);
     }
 
     private Roster poll() {
         ClusterSnapshot before = cluster.snapshot();
-        PeerDirectory directory = client.directory();
         SequencedMap<Peer, IdentifyResponse> running = new LinkedHashMap<>();
         for (Peer peer : directory.all()) {
-            (peer.equals(directory.self()) ? Optional.of(own.describe()) : client.identify(peer))
-                    .ifPresent(response -> running.put(peer, response));
+            identify.apply(peer).ifPresent(response -> running.put(peer, response));
         }
         responding =
                 running.values().stream()
@@ -127,6 +175,8 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
         Context call = Context.current();
         try {
             return thread.submit(() -> !call.isCancelled() && run(id.value(), adds)).get();
+        } catch (CancellationException | RejectedExecutionException closed) {
+            return false;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RequestFailedException failed
                     ? failed
@@ -134,15 +184,26 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
         }
     }
 
-    private boolean run(String id, boolean adds) {
+    private boolean run(String id, boolean adds) throws InterruptedException {
+        // Read before the poll, so that the poll's members are those after the change.
+        Optional<Change> earlier = unfinished();
         Roster roster = poll();
+        if (earlier.isPresent() && earlier.get().ids().contains(id)) {
+            throw unknown(earlier.get());
+        }
         if (!log.leadership().ready()) {
             return false;
         }
+        if (earlier.isPresent()) {
+            throw new RequestFailedException(
+                    ErrorCode.REJECTED,
+                    "the change of " + earlier.get().ids() + " has not ended; retry later");
+        }
         List<Member> wanted = adds ? roster.adding(id) : roster.removing(id);
-        if (!adds && id.equals(client.directory().self().id())) {
+        if (!adds && id.equals(directory.self().id())) {
             Member next = wanted.stream().filter(roster::isUp).findFirst().orElseThrow();
-            log.transferLeadership(next.replica()).join();
+            // Whatever becomes of the transfer, no voter has changed, and the caller tries again.
+            var _ = awaitWhilePolling(log.transferLeadership(next.replica()), timing.transferMax());
             return false;
         }
         if (!wanted.equals(roster.members())) {
@@ -153,16 +214,59 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
     }
 
     /// A failed change had no effect if this member still leads the same voters in the same term.
-    private void change(Roster roster, List<Member> wanted) {
+    private void change(Roster roster, List<Member> wanted) throws InterruptedException {
         LOG.info("Changing control plane members from {} to {}", roster.members(), wanted);
         Leadership before = log.leadership();
-        if (log.changeMembers(wanted).join() instanceof MembershipResult.NotDone(String reason)) {
+        Change change = new Change(differing(roster.members(), wanted), log.changeMembers(wanted));
+        lastChange = Optional.of(change);
+        MembershipResult result =
+                awaitWhilePolling(change.reply(), timing.changeMax())
+                        .orElseThrow(() -> unknown(change));
+        if (result instanceof MembershipResult.NotDone(String reason)) {
             boolean unchanged =
                     log.status().members().equals(roster.members())
                             && log.leadership().equals(before);
             throw new RequestFailedException(
                     unchanged ? ErrorCode.REJECTED : ErrorCode.OUTCOME_UNKNOWN, reason);
         }
+    }
+
+    /// Empty if the time has run out.
+    private Optional<MembershipResult> awaitWhilePolling(
+            Future<MembershipResult> reply, Duration limit) throws InterruptedException {
+        long startNanos = cluster.nowNanos();
+        do {
+            try {
+                return Optional.of(reply.get(timing.period().toNanos(), TimeUnit.NANOSECONDS));
+            } catch (TimeoutException pending) {
+                poll();
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("the log's futures must not fail", e);
+            }
+        } while (reply.isDone() || cluster.nowNanos() - startNanos < limit.toNanos());
+        return Optional.empty();
+    }
+
+    private Optional<Change> unfinished() {
+        return lastChange.filter(change -> !change.reply().isDone());
+    }
+
+    private RequestFailedException unknown(Change change) {
+        return new RequestFailedException(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "the change of %s has not ended within %d s and may still take effect; check with `kvasir control-plane list`"
+                        .formatted(change.ids(), timing.changeMax().toSeconds()));
+    }
+
+    /// The ids of the replicas that are in only one of the lists.
+    private static List<String> differing(List<Member> before, List<Member> after) {
+        List<ReplicaId> old = before.stream().map(Member::replica).toList();
+        List<ReplicaId> next = after.stream().map(Member::replica).toList();
+        return Stream.concat(old.stream(), next.stream())
+                .filter(each -> old.contains(each) != next.contains(each))
+                .map(each -> each.node().value())
+                .distinct()
+                .toList();
     }
 
     @Override
