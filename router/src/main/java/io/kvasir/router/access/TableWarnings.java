@@ -35,18 +35,10 @@ public final class TableWarnings {
     public List<String> of(Table table) {
         List<String> warnings = new ArrayList<>();
         if (!encryptedVolumes && table.settings().serverSideEncryption()) {
-            warnings.add(
-                    "Table "
-                            + table.name()
-                            + " requests encryption at rest (SSESpecification), but Kvasir does not"
-                            + " encrypt its files. Put all data directories on encrypted volumes,"
-                            + " then set encrypted-volumes on the routers.");
+            warnings.add(unencrypted(table.name().value()));
         }
         if (enforcing.isEmpty() && policies(table).findAny().isPresent()) {
-            warnings.add(
-                    "Table "
-                            + table.name()
-                            + " has a resource policy, which is not enforced. Set users on the routers.");
+            warnings.add(unenforced(table.name().value()));
         }
         enforcing.ifPresent(control ->
                 policies(table)
@@ -71,9 +63,24 @@ public final class TableWarnings {
         return control.principals().orElseThrow().users().roles().subjectKeys();
     }
 
-    /// Whether a warning reveals part of a resource policy.
-    public static boolean quotesPolicy(String warning) {
-        return warning.contains(", resource policy: ");
+    /// The possible warnings about a table that reveal nothing of its resource policies. Any other
+    /// warning counts as confidential, however it is worded.
+    public static List<String> harmless(String table) {
+        return List.of(unencrypted(table), unenforced(table));
+    }
+
+    private static String unencrypted(String table) {
+        return "Table "
+                + table
+                + " requests encryption at rest (SSESpecification), but Kvasir does not"
+                + " encrypt its files. Put all data directories on encrypted volumes,"
+                + " then set encrypted-volumes on the routers.";
+    }
+
+    private static String unenforced(String table) {
+        return "Table "
+                + table
+                + " has a resource policy, which is not enforced. Set users on the routers.";
     }
 
     private static Stream<ResourcePolicy> policies(Table table) {

@@ -52,12 +52,13 @@ final class Redaction {
     private static TableResponse withReadablePolicies(TableResponse described, RequestGuard guard) {
         Table shown = withReadablePolicies(described.getTable(), guard);
         boolean isWhole = shown.equals(described.getTable());
+        List<String> harmless = TableWarnings.harmless(shown.getName());
         return described.toBuilder()
                 .setTable(shown)
                 .clearWarnings()
                 .addAllWarnings(
                         described.getWarningsList().stream()
-                                .filter(warning -> isWhole || !TableWarnings.quotesPolicy(warning))
+                                .filter(warning -> isWhole || harmless.contains(warning))
                                 .toList())
                 .build();
     }
