@@ -25,23 +25,19 @@ import io.kvasir.routing.Guard;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The forwarding of calls about a replica's own settings to the region that they are signed for.
 /// Terraform sends the calls for all regions to its one configured endpoint.
 ///
-/// A forwarded request is the operation's name, a newline and its JSON. A response is a newline and
-/// the JSON, or an error type, a newline and the message.
+/// A forwarded request is the operation's name, a newline and its JSON. The other region returns a
+/// [ForwardedResponse].
 ///
 /// Only the first region knows the caller, so it authorizes the call, with the tags and policies
 /// that it reads from the other region.
 ///
 /// @param local the router's region
 record RegionalCalls(Core core, MultiRegion regions, String local) {
-    private static final String NOT_FORWARDABLE =
-            "Only calls about the regional settings of table ";
-
     /// A request without JSON. Its response is the `kvasir.v1.Table` in Base64.
     private static final String GET_REPLICA = "GetReplica";
 
@@ -70,7 +66,9 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
             }
             core.requireScope(call, request, call.region().get());
             return Optional.of(
-                    send(table, call, operation.name(), new String(body.array(), UTF_8)));
+                    send(table, call, operation.name(), new String(body.array(), UTF_8))
+                            .contentOrThrow()
+                            .getBytes(UTF_8));
         } catch (DynamoDbException e) {
             if (fallsBack(operation, request, e)) {
                 return Optional.empty();
@@ -88,16 +86,17 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
     private Table replica(
             Table table, ApiOperation operation, Structure request, Call call, RequestGuard guard) {
         try {
-            return ClusterCodec.fromWire(
-                    io.kvasir.proto.v1.Table.parseFrom(
-                            Base64.getDecoder().decode(send(table, call, GET_REPLICA, ""))));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("another region sent a malformed table", e);
-        } catch (DynamoDbException e) {
-            if (e.error().message().startsWith(NOT_FORWARDABLE)) {
+            ForwardedResponse response = send(table, call, GET_REPLICA, "");
+            if (response instanceof ForwardedResponse.NotForwardable) {
                 // The other region runs a version without GET_REPLICA.
                 return table;
             }
+            return ClusterCodec.fromWire(
+                    io.kvasir.proto.v1.Table.parseFrom(
+                            Base64.getDecoder().decode(response.contentOrThrow())));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("another region sent a malformed table", e);
+        } catch (DynamoDbException e) {
             if (!fallsBack(operation, request, e)) {
                 // Only a permitted caller may learn of the failure.
                 operation.authorize(request, guard.inRegion(call.region().get(), () -> table));
@@ -112,8 +111,8 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                 && e.error().type().status() >= 500;
     }
 
-    private byte[] send(Table table, Call call, String operation, String json) {
-        return response(
+    private ForwardedResponse send(Table table, Call call, String operation, String json) {
+        return ForwardedResponse.decode(
                 core.run(
                                 call,
                                 _ ->
@@ -158,6 +157,11 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
     /// @param table the only table that the other region is authorized for
     byte[] receive(
             TableName table, byte[] message, Function<String, @Nullable ApiOperation> operations) {
+        return serve(table, message, operations).encode();
+    }
+
+    private ForwardedResponse serve(
+            TableName table, byte[] message, Function<String, @Nullable ApiOperation> operations) {
         try {
             String[] parts = decode(message);
             Call call =
@@ -165,8 +169,7 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                             "", "", parts[0], new CacheAge(), Guard.NONE, () -> local, () -> false);
             if (parts[0].equals(GET_REPLICA)) {
                 Table replica = core.described(call, table).with(ManagedState.NONE);
-                return encode(
-                        "",
+                return new ForwardedResponse.Served(
                         Base64.getEncoder()
                                 .encodeToString(ClusterCodec.toWire(replica).toByteArray()));
             }
@@ -177,12 +180,12 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                 if (operation.forwarding().apply(request) != Forwarding.NONE
                         && name(request).equals(table)) {
                     byte[] response = operation.handler().handle(request, call).join();
-                    return encode("", new String(response, UTF_8));
+                    return new ForwardedResponse.Served(new String(response, UTF_8));
                 }
             }
-            throw DynamoDbException.validation(NOT_FORWARDABLE + table + " can be forwarded");
+            return ForwardedResponse.NotForwardable.of(table);
         } catch (DynamoDbException e) {
-            return encode(e.error().type().name(), e.error().message());
+            return new ForwardedResponse.Failed(e.error().type(), e.error().message());
         }
     }
 
@@ -190,19 +193,6 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
         return request.has("ResourceArn")
                 ? ResourceArn.requireTable(request.text("ResourceArn", ""))
                 : Core.name(request.text("TableName", ""));
-    }
-
-    private static byte[] response(byte[] message) {
-        String[] parts = decode(message);
-        if (!parts[0].isEmpty()) {
-            throw DynamoDbException.of(
-                    Stream.of(DynamoDbErrorType.values())
-                            .filter(type -> type.name().equals(parts[0]))
-                            .findFirst()
-                            .orElse(DynamoDbErrorType.INTERNAL_SERVER_ERROR),
-                    parts[1]);
-        }
-        return parts[1].getBytes(UTF_8);
     }
 
     private static byte[] encode(String head, String rest) {
