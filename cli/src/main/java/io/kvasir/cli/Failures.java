@@ -31,7 +31,7 @@ final class Failures {
         return switch (thrown) {
             case ConditionFailedException failed -> print(screen, failed, CONDITION_FAILED);
             case InvalidRequestException invalid -> print(screen, invalid, WRONG_INPUT);
-            case AccessDeniedException denied when denied.reason().contains(":user/anonymous ") ->
+            case AccessDeniedException denied when denied.isAnonymous() ->
                     printText(screen, denied.getMessage() + NO_CREDENTIALS, NOT_DONE);
             case KvasirException unknown when unknown.isOutcomeUnknown() ->
                     print(screen, unknown, OUTCOME_UNKNOWN);

@@ -2,6 +2,7 @@ package io.kvasir.client;
 
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.NumberValue;
@@ -97,6 +98,7 @@ record VersionCheck(String attribute, long expected) {
                                 item,
                                 Duration.ZERO,
                                 reasons,
-                                Optional.empty())));
+                                Optional.empty(),
+                                FailureCause.NONE)));
     }
 }

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
@@ -45,6 +46,7 @@ public final class Errors {
                 ErrorDetail.newBuilder()
                         .setCode(failure.code().number())
                         .setMessage(failure.message())
+                        .setCause(failure.cause().number())
                         .setRetryAfterMs(failure.retryAfter().toMillis());
         failure.item().ifPresent(item -> detail.setItem(ItemCodec.toWire(item)));
         failure.reasons().forEach(reason -> detail.addReasons(toWire(reason)));
@@ -127,7 +129,9 @@ public final class Errors {
             case RequestFailedException failed -> failed.failure();
             case InvalidArgumentException invalid ->
                     RequestFailure.of(
-                            ErrorCode.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
+                                    ErrorCode.INVALID_ARGUMENT,
+                                    String.valueOf(invalid.getMessage()))
+                            .withCause(invalid.failureCause());
             default ->
                     RequestFailure.of(
                             ErrorCode.INTERNAL,
@@ -147,8 +151,9 @@ public final class Errors {
     }
 
     public static RequestFailure fromWire(ErrorDetail detail) {
+        ErrorCode code = ErrorCode.of(detail.getCode());
         return new RequestFailure(
-                ErrorCode.of(detail.getCode()),
+                code,
                 detail.getMessage(),
                 detail.hasItem()
                         ? Optional.of(ItemCodec.fromWire(detail.getItem()))
@@ -159,7 +164,8 @@ public final class Errors {
                         ? Optional.of(
                                 ThrottlingCodec.fromWire(
                                         detail.getThrottling(), detail.getRetryAfterMs()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                FailureCause.ofWire(detail.getCause(), code, detail.getMessage()));
     }
 
     private static CancellationReason fromWire(io.kvasir.proto.v1.CancellationReason reason) {

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.model.item.Item;
@@ -148,6 +149,23 @@ class WriteRoutingTest {
         core.close();
         assertThat(replies)
                 .allSatisfy(reply -> assertThat(reply).failsWithin(Duration.ofSeconds(20)));
+    }
+
+    @Test
+    void passesOnTheCauseOfANodeAndRecognizesThatOfAReleasedOne() {
+        StorageError.Builder error =
+                StorageError.newBuilder().setCode(ErrorCode.LIMIT_EXCEEDED.number());
+        StorageError typed = error.clone().setCause(FailureCause.ENTRY_TOO_LARGE.number()).build();
+        StorageError released =
+                error.setMessage("exceed 9 bytes, the limit of one log entry").build();
+
+        for (StorageError each : List.of(typed, released)) {
+            for (int i = 1; i <= 3; i++) {
+                cluster.node(i).onWrite(_ -> WriteResponse.newBuilder().setError(each).build());
+            }
+            assertThat(failure(core.data().put(put(ITEM, ""), within(5_000))).cause())
+                    .isEqualTo(FailureCause.ENTRY_TOO_LARGE);
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.kvasir.node.proposer;
 
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.WriteOutcome;
@@ -33,10 +34,11 @@ final class WriteFailures {
     /// @param bytesMax the entry size limit at the cluster's feature version
     static WriteOutcome tooLargeForAnEntry(int bytesMax) {
         return WriteOutcome.Failed.of(
-                ErrorCode.LIMIT_EXCEEDED,
-                "the write and its index, stream and token records exceed "
-                        + bytesMax
-                        + " bytes, the limit of one log entry; nothing happened");
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the write and its index, stream and token records exceed "
+                                + bytesMax
+                                + " bytes, the limit of one log entry; nothing happened")
+                .withCause(FailureCause.ENTRY_TOO_LARGE);
     }
 
     /// Converts a conflict to a plain failure, and leaves other outcomes unchanged.

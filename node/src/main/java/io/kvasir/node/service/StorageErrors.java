@@ -40,7 +40,10 @@ final class StorageErrors {
     static StorageError of(WriteOutcome.Failed failed) {
         return failed.throttling()
                 .map(throttling -> throttled(throttling, failed.message()))
-                .orElseGet(() -> of(failed.code(), failed.message()));
+                .orElseGet(() ->
+                        of(failed.code(), failed.message()).toBuilder()
+                                .setCause(failed.cause().number())
+                                .build());
     }
 
     static StorageError throttled(Throttling throttling, String message) {

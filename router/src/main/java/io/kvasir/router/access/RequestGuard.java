@@ -5,12 +5,15 @@ import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
+import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Session;
 import io.kvasir.access.user.User;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.SystemTableNames;
@@ -452,6 +455,12 @@ public final class RequestGuard implements Guard {
 
     private RequestFailedException denied(Permission permission, String message) {
         trail.denied(permission, account);
-        return new RequestFailedException(ErrorCode.PERMISSION_DENIED, message);
+        boolean isAnonymous =
+                session.isEmpty()
+                        && user.filter(each -> each.identity().name().equals(Identity.ANONYMOUS))
+                                .isPresent();
+        return RequestFailure.of(ErrorCode.PERMISSION_DENIED, message)
+                .withCause(isAnonymous ? FailureCause.NO_CREDENTIALS : FailureCause.NONE)
+                .toException();
     }
 }

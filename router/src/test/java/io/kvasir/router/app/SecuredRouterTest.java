@@ -23,6 +23,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyspaceId;
@@ -33,6 +34,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSettings;
+import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -44,6 +46,7 @@ import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.Diagnostics;
+import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
@@ -354,7 +357,9 @@ class SecuredRouterTest {
     void callerWithoutCredentialsIsAnonymous() {
         assertThat(call(shared.plain, "DescribeCluster", "")).startsWith("OK");
         assertThat(call(shared.plain, "GetItem", GET))
-                .contains("PERMISSION_DENIED", "user/anonymous");
+                // Commands before 0.6.0 look for the user in the message.
+                .contains("PERMISSION_DENIED", ":user/anonymous ")
+                .endsWith(" cause " + FailureCause.NO_CREDENTIALS.number());
     }
 
     @Test
@@ -606,7 +611,10 @@ class SecuredRouterTest {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            events.add(status.getCode() + " " + status.getDescription());
+            ErrorDetail detail = trailers.get(Errors.DETAIL);
+            String cause =
+                    detail == null || detail.getCause() == 0 ? "" : " cause " + detail.getCause();
+            events.add(status.getCode() + " " + status.getDescription() + cause);
         }
     }
 }

@@ -20,8 +20,10 @@ import io.kvasir.jobs.bulk.BulkJob;
 import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
@@ -178,6 +180,22 @@ class BulkJobsTest {
         assertThat(counts(finish(startDelete(filtered(delete(), "new")))))
                 .isEqualTo("COMPLETED 100 99 0 0");
         assertThat(items()).containsExactly(item("ann", 70, "old"));
+    }
+
+    @Test
+    void writeThatFitsNoLogEntryIsRejectedAndNotRetried() throws IOException {
+        afterWrite =
+                number -> {
+                    if (number == 1) {
+                        throw RequestFailure.of(ErrorCode.LIMIT_EXCEEDED, "any words")
+                                .withCause(FailureCause.ENTRY_TOO_LARGE)
+                                .toException();
+                    }
+                };
+        input("in/1", IntStream.range(0, 3).mapToObj(i -> record("ann", i, "new")));
+
+        assertThat(counts(finish(startPut()))).isEqualTo("COMPLETED_WITH_ERRORS 3 2 0 1");
+        assertThat(writes).isEqualTo(3);
     }
 
     @Test

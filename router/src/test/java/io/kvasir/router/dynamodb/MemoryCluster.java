@@ -40,6 +40,7 @@ import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.TableUnits;
 import io.kvasir.model.table.TtlStatus;
 import io.kvasir.model.table.managed.StrongReplica;
+import io.kvasir.proto.Errors;
 import io.kvasir.proto.ExpressionCache;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
@@ -145,9 +146,7 @@ final class MemoryCluster implements DataPlane, TableAdmin {
         try {
             return CompletableFuture.completedFuture(request.get());
         } catch (InvalidArgumentException e) {
-            return CompletableFuture.failedFuture(
-                    new RequestFailedException(
-                            ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
+            return CompletableFuture.failedFuture(Errors.of(e).toException());
         } catch (RequestFailedException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -336,4 +336,38 @@ class WordingTest {
         assertThat(endpoint.callStreams("DescribeStream", body)).contains(expected);
         assertThat(endpoint.callStreams("GetShardIterator", body)).contains(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    UpdateItem | "Key":@K,"AttributeUpdates":{"s":{"Action":"ADD","Value":{"N":"1"}}} | Type mismatch for attribute to update
+                    UpdateItem | "Key":@K,"UpdateExpression":"ADD s :n","ExpressionAttributeValues":{":n":{"N":"1"}} | An operand in the update expression has an incorrect data type
+                    DeleteItem | "Key":@K,"Expected":{"s":{"Exists":true}} | 1 validation error detected: One or more parameter values were invalid: Value must be
+                    DeleteItem | "Key":@K,"Expected":{"s":{"ComparisonOperator":"NULL","Value":{"N":"1"}}} | 1 validation error detected: One or more parameter values were invalid: Invalid number
+                    Scan | "ScanFilter":{"s":{"ComparisonOperator":"EQ"}} | One or more parameter values were invalid: Invalid number
+                    Scan | "ExclusiveStartKey":{"pk":{"NS":[]}} | One or more parameter values were invalid: An number set
+                    Scan | "ExclusiveStartKey":{"pk":{"SS":[]}} | The provided starting key is invalid:
+                    """)
+    void wordingFollowsTheCauseAndTheParameter(String operation, String members, String start) {
+        call(
+                "PutItem",
+                "{\"TableName\":\"tab\",\"Item\":{\"pk\":{\"S\":\"typed\"},\"s\":{\"S\":\"x\"}}}");
+        String request = members.replace("@K", "{\"pk\":{\"S\":\"typed\"}}");
+
+        assertThat(call(operation, "{\"TableName\":\"tab\"," + request + "}"))
+                .contains("#ValidationException", ":\"" + start);
+    }
+
+    @Test
+    void emptyKeyFailsATransactionInsteadOfCancelingIt() {
+        assertThat(
+                        call(
+                                "ExecuteTransaction",
+                                """
+                                {"TransactStatements":[{"Statement":"DELETE FROM tab WHERE pk = ''"}]}\
+                                """))
+                .contains("#ValidationException", "cannot contain an empty string");
+    }
 }

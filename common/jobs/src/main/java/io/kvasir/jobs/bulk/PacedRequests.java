@@ -4,6 +4,7 @@ import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.transfer.TransferRecords;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.internal.v1.BulkState;
@@ -181,7 +182,7 @@ final class PacedRequests {
         return switch (failure.code()) {
             case CONDITION_FAILED, INVALID_ARGUMENT, ITEM_TOO_LARGE -> true;
             // A full disk has the same code, and must only delay the job.
-            case LIMIT_EXCEEDED -> failure.message().contains("the limit of one log entry");
+            case LIMIT_EXCEEDED -> failure.cause() == FailureCause.ENTRY_TOO_LARGE;
             default -> false;
         };
     }

@@ -5,7 +5,18 @@ package io.kvasir.model.error;
 public final class InvalidArgumentException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
+    private final FailureCause failureCause;
+
     public InvalidArgumentException(String message) {
+        this(FailureCause.NONE, message);
+    }
+
+    public InvalidArgumentException(FailureCause failureCause, String message) {
         super(ErrorText.message(message));
+        this.failureCause = failureCause;
+    }
+
+    public FailureCause failureCause() {
+        return failureCause;
     }
 }

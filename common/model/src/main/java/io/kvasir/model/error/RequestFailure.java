@@ -12,13 +12,15 @@ import java.util.Optional;
 /// @param retryAfter how long to wait before retrying; zero if unknown
 /// @param reasons one for each action, with TRANSACTION_CANCELED; otherwise empty
 /// @param throttling with THROTTLED, unless the server is too old to report it; otherwise empty
+/// @param cause what programs branch on, in place of the message
 public record RequestFailure(
         ErrorCode code,
         String message,
         Optional<Item> item,
         Duration retryAfter,
         List<CancellationReason> reasons,
-        Optional<Throttling> throttling) {
+        Optional<Throttling> throttling,
+        FailureCause cause) {
     /// Longer messages are abbreviated, because they can echo request data of any size.
     public static final int MESSAGE_CHARS_MAX = ErrorText.MESSAGE_CHARS_MAX;
 
@@ -29,7 +31,7 @@ public record RequestFailure(
 
     public RequestFailure(
             ErrorCode code, String message, Optional<Item> item, Duration retryAfter) {
-        this(code, message, item, retryAfter, List.of(), Optional.empty());
+        this(code, message, item, retryAfter, List.of(), Optional.empty(), FailureCause.NONE);
     }
 
     public static RequestFailure throttled(Throttling throttling, String message) {
@@ -39,7 +41,8 @@ public record RequestFailure(
                 Optional.empty(),
                 throttling.retryAfter(),
                 List.of(),
-                Optional.of(throttling));
+                Optional.of(throttling),
+                FailureCause.NONE);
     }
 
     public static RequestFailure of(ErrorCode code, String message) {
@@ -59,7 +62,8 @@ public record RequestFailure(
                 Optional.empty(),
                 Duration.ZERO,
                 reasons,
-                Optional.empty());
+                Optional.empty(),
+                FailureCause.NONE);
     }
 
     /// The message after its code, unless it already starts with the code, as one from gRPC can.
@@ -69,7 +73,11 @@ public record RequestFailure(
     }
 
     public RequestFailure withMessage(String other) {
-        return new RequestFailure(code, other, item, retryAfter, reasons, throttling);
+        return new RequestFailure(code, other, item, retryAfter, reasons, throttling, cause);
+    }
+
+    public RequestFailure withCause(FailureCause other) {
+        return new RequestFailure(code, message, item, retryAfter, reasons, throttling, other);
     }
 
     public RequestFailedException toException() {

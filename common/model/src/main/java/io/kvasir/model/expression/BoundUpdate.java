@@ -1,5 +1,6 @@
 package io.kvasir.model.expression;
 
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Operand.Arithmetic;
 import io.kvasir.model.expression.Operand.Constant;
@@ -25,9 +26,6 @@ public final class BoundUpdate {
     /// The empty update. For a missing item, it creates one with only the key.
     public static final BoundUpdate NONE =
             new BoundUpdate(List.of(), new PathTree<>(ExpressionKind.UPDATE), List.of());
-
-    private static final String WRONG_TYPE =
-            "An operand in the update expression has an incorrect data type";
 
     private final List<UpdateAction> actions;
     private final PathTree<Integer> tree;
@@ -195,7 +193,7 @@ public final class BoundUpdate {
         }
         @Nullable AttributeValue union = Sets.union(old, value);
         if (union == null) {
-            throw new InvalidArgumentException(WRONG_TYPE);
+            throw wrongType();
         }
         return union;
     }
@@ -205,7 +203,7 @@ public final class BoundUpdate {
             return null;
         }
         if (!Sets.areOfOneType(old, value)) {
-            throw new InvalidArgumentException(WRONG_TYPE);
+            throw wrongType();
         }
         return Sets.difference(old, value);
     }
@@ -271,7 +269,7 @@ public final class BoundUpdate {
 
     private void requireNumber(AttributeValue value) {
         if (!(value instanceof NumberValue)) {
-            throw new InvalidArgumentException(WRONG_TYPE);
+            throw wrongType();
         }
     }
 
@@ -279,6 +277,12 @@ public final class BoundUpdate {
         if (value instanceof ListValue(List<AttributeValue> elements)) {
             return elements;
         }
-        throw new InvalidArgumentException(WRONG_TYPE);
+        throw wrongType();
+    }
+
+    private static InvalidArgumentException wrongType() {
+        return new InvalidArgumentException(
+                FailureCause.OPERAND_TYPE,
+                "An operand in the update expression has an incorrect data type");
     }
 }

@@ -2,6 +2,7 @@ package io.kvasir.model.table;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.key.GlobalKey;
@@ -133,7 +134,7 @@ public final class IndexValues {
         if (value != null
                 && value.typeName().equals(key.type().name())
                 && ordered(key, value).isEmpty()) {
-            throw new InvalidArgumentException(empty(source, index, key));
+            throw new InvalidArgumentException(FailureCause.EMPTY_KEY, empty(source, index, key));
         }
     }
 

@@ -2,6 +2,7 @@ package io.kvasir.model.table;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -88,6 +89,7 @@ public final class ItemKeys {
         Bytes bytes = GlobalKey.ordered(attribute.name(), attribute.type(), value);
         if (bytes.isEmpty()) {
             throw new InvalidArgumentException(
+                    FailureCause.EMPTY_KEY,
                     "One or more parameter values are not valid. The AttributeValue for a key attribute cannot contain an empty "
                             + (attribute.type() == KeyType.S ? "string" : "binary")
                             + " value. Key: "

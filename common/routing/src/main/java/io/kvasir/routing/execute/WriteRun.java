@@ -154,10 +154,11 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         RequestFailure failure = execution.calls().failure(result.getError());
         return result.hasAttributes()
                 ? new RequestFailure(
-                        failure.code(),
-                        failure.message(),
-                        Optional.of(ItemCodec.fromBytes(result.getAttributes())),
-                        failure.retryAfter())
+                                failure.code(),
+                                failure.message(),
+                                Optional.of(ItemCodec.fromBytes(result.getAttributes())),
+                                failure.retryAfter())
+                        .withCause(failure.cause())
                 : failure;
     }
 }

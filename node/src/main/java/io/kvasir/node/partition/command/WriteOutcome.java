@@ -2,6 +2,7 @@ package io.kvasir.node.partition.command;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.model.table.IndexUnits;
 import io.kvasir.node.partition.transaction.TransactionId;
@@ -42,20 +43,30 @@ public sealed interface WriteOutcome extends CommandOutcome {
             String message,
             Optional<Bytes> attributes,
             int oldSizeBytes,
-            Optional<Throttling> throttling)
+            Optional<Throttling> throttling,
+            FailureCause cause)
             implements WriteOutcome {
         public Failed(
                 ErrorCode code, String message, Optional<Bytes> attributes, int oldSizeBytes) {
-            this(code, message, attributes, oldSizeBytes, Optional.empty());
+            this(code, message, attributes, oldSizeBytes, Optional.empty(), FailureCause.NONE);
         }
 
         public static Failed throttled(Throttling throttling, String message) {
             return new Failed(
-                    ErrorCode.THROTTLED, message, Optional.empty(), 0, Optional.of(throttling));
+                    ErrorCode.THROTTLED,
+                    message,
+                    Optional.empty(),
+                    0,
+                    Optional.of(throttling),
+                    FailureCause.NONE);
         }
 
         public static Failed of(ErrorCode code, String message) {
             return new Failed(code, message, Optional.empty(), 0);
+        }
+
+        public Failed withCause(FailureCause other) {
+            return new Failed(code, message, attributes, oldSizeBytes, throttling, other);
         }
     }
 

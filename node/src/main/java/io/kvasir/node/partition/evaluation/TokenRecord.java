@@ -2,6 +2,7 @@ package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.ByteReader;
 import io.kvasir.node.partition.format.ByteWriter;
@@ -74,7 +75,8 @@ public record TokenRecord(long fingerprint, long expiresAtMs, WriteOutcome outco
             int oldSize = reader.varint32();
             outcome =
                     new WriteOutcome.Failed(
-                            ErrorCode.of(code), message, attributes(reader), oldSize);
+                                    ErrorCode.of(code), message, attributes(reader), oldSize)
+                            .withCause(FailureCause.ofReleasedText(ErrorCode.of(code), message));
         }
         return new TokenRecord(fingerprint, expiresAtMs, outcome);
     }

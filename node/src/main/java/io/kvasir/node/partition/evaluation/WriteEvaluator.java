@@ -168,11 +168,13 @@ public final class WriteEvaluator {
             }
             return onSuccess.apply(before);
         } catch (InvalidArgumentException e) {
-            return failed(
-                    ErrorCode.INVALID_ARGUMENT,
-                    String.valueOf(e.getMessage()),
-                    Optional.empty(),
-                    before);
+            WriteOutcome.Failed invalid =
+                    new WriteOutcome.Failed(
+                            ErrorCode.INVALID_ARGUMENT,
+                            String.valueOf(e.getMessage()),
+                            Optional.empty(),
+                            before.sizeBytes());
+            return new Evaluation(invalid.withCause(e.failureCause()), List.of());
         }
     }
 

@@ -3,6 +3,7 @@ package io.kvasir.node.partition.evaluation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.expression.BoundUpdate;
 import io.kvasir.model.expression.Substitutions;
 import io.kvasir.model.expression.UpdateExpression;
@@ -47,20 +48,41 @@ class UpdateOfNoItemTest {
         assertThat(made(BoundUpdate.NONE)).isTrue();
     }
 
+    /// A token's record stores only the message, which is also all that routers before 0.6.0 read.
+    @Test
+    void wrongOperandHasItsCauseAlsoWhenItsTokenRepeatsIt() {
+        Substitutions values = Substitutions.of(null, Map.of(":s", AttributeValue.of("x")));
+        WriteOutcome.Failed failed =
+                (WriteOutcome.Failed)
+                        evaluate(
+                                        UpdateExpression.parse(
+                                                        "SET a = if_not_exists(a, :s) + if_not_exists(b, :s)")
+                                                .bind(values))
+                                .outcome();
+        Bytes key = Bytes.ofHex("01");
+
+        assertThat(failed.cause()).isEqualTo(FailureCause.OPERAND_TYPE);
+        assertThat(TokenRecord.decode(key, new TokenRecord(1, 2, failed).encode(key)).outcome())
+                .isEqualTo(failed);
+    }
+
     private static boolean made(BoundUpdate update) {
-        WriteEvaluator.Evaluation evaluation =
-                WriteEvaluator.evaluate(
-                        new WriteCommand(
-                                Bytes.ofHex("0102"),
-                                Optional.empty(),
-                                new Change.Update(update, KEY),
-                                Optional.empty(),
-                                ReturnedAttributes.ALL_NEW,
-                                false,
-                                false),
-                        new EvaluationContext(5, 0, key -> null, false));
+        WriteEvaluator.Evaluation evaluation = evaluate(update);
         WriteOutcome.Done done = (WriteOutcome.Done) evaluation.outcome();
         assertThat(done.attributes().isPresent()).isEqualTo(!evaluation.mutations().isEmpty());
         return done.attributes().isPresent();
+    }
+
+    private static WriteEvaluator.Evaluation evaluate(BoundUpdate update) {
+        return WriteEvaluator.evaluate(
+                new WriteCommand(
+                        Bytes.ofHex("0102"),
+                        Optional.empty(),
+                        new Change.Update(update, KEY),
+                        Optional.empty(),
+                        ReturnedAttributes.ALL_NEW,
+                        false,
+                        false),
+                new EvaluationContext(5, 0, key -> null, false));
     }
 }

@@ -178,7 +178,7 @@ final class AttributeReader {
     private AttributeValue numberSet() throws IOException {
         List<String> elements = texts();
         if (elements.isEmpty()) {
-            note(ValueFault.emptySet("An number set  may not be empty"));
+            note(ValueFault.EMPTY_NUMBER_SET);
             return NOTHING;
         }
         SequencedSet<Decimal> set = new LinkedHashSet<>();

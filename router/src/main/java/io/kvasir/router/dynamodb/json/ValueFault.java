@@ -10,7 +10,9 @@ public record ValueFault(Kind kind, String message, String older) {
         /// No type or several types.
         TYPE,
         NUMBER,
+        /// An empty string set or binary set.
         EMPTY_SET,
+        EMPTY_NUMBER_SET,
         DUPLICATES,
         NULL_FALSE,
         NESTING,
@@ -33,6 +35,8 @@ public record ValueFault(Kind kind, String message, String older) {
             new ValueFault(
                     Kind.NULL_FALSE,
                     INVALID + "Null attribute value types must have the value of true");
+    static final ValueFault EMPTY_NUMBER_SET =
+            new ValueFault(Kind.EMPTY_NUMBER_SET, INVALID + "An number set  may not be empty");
     private static final String TOO_DEEP =
             "Nesting Levels have exceeded supported limits: Attributes in the item have nested"
                     + " levels beyond supported limit";

@@ -53,21 +53,24 @@ enum ComparisonOperator {
         this.types = types;
     }
 
-    void requireCount(int arguments) {
+    /// @param prefix the start of the error message
+    void requireCount(int arguments, String prefix) {
         if (arguments < argumentsMin || arguments > argumentsMax) {
             throw DynamoDbException.validation(
-                    "One or more parameter values were invalid: Invalid number of argument(s) for"
-                            + " the "
+                    prefix
+                            + "Invalid number of argument(s) for the "
                             + this
                             + " ComparisonOperator");
         }
     }
 
-    void requireTypes(List<AttributeValue> arguments) {
+    /// @param prefix the start of the error message
+    void requireTypes(List<AttributeValue> arguments, String prefix) {
         for (AttributeValue argument : arguments) {
             if (!types.allow(argument)) {
                 throw DynamoDbException.validation(
-                        "One or more parameter values were invalid: ComparisonOperator "
+                        prefix
+                                + "ComparisonOperator "
                                 + this
                                 + " is not valid for "
                                 + argument.typeName()

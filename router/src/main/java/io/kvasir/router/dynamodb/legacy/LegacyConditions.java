@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class LegacyConditions {
     private static final String INVALID = "One or more parameter values were invalid: ";
 
+    /// DynamoDB words the same errors differently in the parameter `Expected`.
+    private static final String INVALID_EXPECTED = ValueCheck.ENVELOPE + INVALID;
+
     private LegacyConditions() {}
 
     /// Checks a map of `Condition`.
@@ -26,10 +29,10 @@ final class LegacyConditions {
             List<AttributeInput> inputs = condition.attributeList("AttributeValueList");
             inputs.forEach(input -> ValueCheck.value(input, wording));
             ComparisonOperator operator = operator(condition);
-            operator.requireCount(inputs.size());
+            operator.requireCount(inputs.size(), INVALID);
             List<AttributeValue> arguments = values(inputs);
-            requireOneType(arguments);
-            operator.requireTypes(arguments);
+            requireOneType(arguments, INVALID);
+            operator.requireTypes(arguments, INVALID);
             requireOrder(operator, arguments);
         }
     }
@@ -42,14 +45,14 @@ final class LegacyConditions {
             boolean hasList = condition.has("AttributeValueList");
             String attribute = entry.getKey();
             if (hasList && condition.has("Value")) {
-                throw invalid(
+                throw invalidExpected(
                         "Value and AttributeValueList cannot be used together for Attribute: "
                                 + attribute);
             }
             if (condition.has("ComparisonOperator")) {
                 checkCompared(condition, attribute);
             } else if (hasList) {
-                throw invalid(
+                throw invalidExpected(
                         "AttributeValueList can only be used with a ComparisonOperator for"
                                 + " Attribute: "
                                 + attribute);
@@ -61,7 +64,7 @@ final class LegacyConditions {
 
     private static void checkCompared(Structure condition, String attribute) {
         if (condition.has("Exists")) {
-            throw invalid(
+            throw invalidExpected(
                     "Exists and ComparisonOperator cannot be used together for Attribute: "
                             + attribute);
         }
@@ -69,32 +72,33 @@ final class LegacyConditions {
         boolean needsValue =
                 operator != ComparisonOperator.NULL && operator != ComparisonOperator.NOT_NULL;
         if (needsValue && !condition.has("AttributeValueList") && !condition.has("Value")) {
-            throw invalid(
+            throw invalidExpected(
                     "Value or AttributeValueList must be used with ComparisonOperator: "
                             + operator
                             + " for Attribute: "
                             + attribute);
         }
         List<AttributeInput> inputs = inputs(condition);
-        operator.requireCount(inputs.size());
+        operator.requireCount(inputs.size(), INVALID_EXPECTED);
         inputs.forEach(input -> ValueCheck.value(input, Wording.ENVELOPED));
         List<AttributeValue> arguments = values(inputs);
-        requireOneType(arguments);
-        operator.requireTypes(arguments);
+        requireOneType(arguments, INVALID_EXPECTED);
+        operator.requireTypes(arguments, INVALID_EXPECTED);
         requireOrder(operator, arguments);
     }
 
     private static void checkExists(Structure condition, String attribute) {
         boolean exists = condition.optionalFlag("Exists").orElse(true);
         if (exists && !condition.has("Value")) {
-            throw invalid(
+            throw invalidExpected(
                     "Value must be provided when Exists is "
                             + (condition.has("Exists") ? "true" : "null")
                             + " for Attribute: "
                             + attribute);
         }
         if (!exists && condition.has("Value")) {
-            throw invalid("Value cannot be used when Exists is false for Attribute: " + attribute);
+            throw invalidExpected(
+                    "Value cannot be used when Exists is false for Attribute: " + attribute);
         }
         ValueCheck.value(condition.attribute("Value"), Wording.ENVELOPED);
     }
@@ -142,10 +146,11 @@ final class LegacyConditions {
         return inputs.stream().map(AttributeInput::value).toList();
     }
 
-    private static void requireOneType(List<AttributeValue> arguments) {
+    private static void requireOneType(List<AttributeValue> arguments, String prefix) {
         for (AttributeValue argument : arguments) {
             if (!argument.typeName().equals(arguments.getFirst().typeName())) {
-                throw invalid("AttributeValues inside AttributeValueList must be of same type");
+                throw DynamoDbException.validation(
+                        prefix + "AttributeValues inside AttributeValueList must be of same type");
             }
         }
     }
@@ -173,7 +178,7 @@ final class LegacyConditions {
                 && a.compareTo(b) > 0;
     }
 
-    private static DynamoDbException invalid(String message) {
-        return DynamoDbException.validation(INVALID + message);
+    private static DynamoDbException invalidExpected(String message) {
+        return DynamoDbException.validation(INVALID_EXPECTED + message);
     }
 }

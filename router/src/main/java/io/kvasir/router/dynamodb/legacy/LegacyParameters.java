@@ -10,7 +10,6 @@ import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeInput;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
-import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,20 +19,11 @@ import java.util.stream.Collectors;
 
 /// The entry point for validating legacy parameters and translating them into expressions.
 public final class LegacyParameters {
-    private static final String INVALID = "One or more parameter values were invalid: ";
-
     private LegacyParameters() {}
 
     /// Validates the `Expected` parameter of a write.
     public static void checkExpected(Structure request) {
-        try {
-            LegacyConditions.checkExpected(request);
-        } catch (DynamoDbException e) {
-            String message = e.error().message();
-            throw message.startsWith(ValueCheck.ENVELOPE) || !message.startsWith(INVALID)
-                    ? e
-                    : DynamoDbException.validation(ValueCheck.ENVELOPE + message);
-        }
+        LegacyConditions.checkExpected(request);
     }
 
     public static void checkUpdates(Structure request) {

@@ -46,7 +46,7 @@ public final class ValueCheck {
                 wording == Wording.OLDER
                         || switch (fault.kind()) {
                             case TYPE -> true;
-                            case EMPTY_SET -> wording != Wording.ENVELOPED;
+                            case EMPTY_SET, EMPTY_NUMBER_SET -> wording != Wording.ENVELOPED;
                             case NUMBER, DUPLICATES, NULL_FALSE, NESTING, DEEP_NESTING -> false;
                         };
         return DynamoDbException.validation(
@@ -63,7 +63,8 @@ public final class ValueCheck {
             return fault.older();
         }
         return switch (fault.kind()) {
-            case NUMBER, DUPLICATES, EMPTY_SET, NULL_FALSE -> wording.envelope() + fault.message();
+            case NUMBER, DUPLICATES, EMPTY_SET, EMPTY_NUMBER_SET, NULL_FALSE ->
+                    wording.envelope() + fault.message();
             case TYPE, NESTING, DEEP_NESTING -> fault.message();
         };
     }
@@ -76,9 +77,8 @@ public final class ValueCheck {
         ValueFault fault = attributes.fault();
         boolean named =
                 switch (fault.kind()) {
-                    case TYPE, NULL_FALSE -> true;
-                    case EMPTY_SET -> !fault.message().contains("number set");
-                    case NUMBER, DUPLICATES, NESTING, DEEP_NESTING -> false;
+                    case TYPE, NULL_FALSE, EMPTY_SET -> true;
+                    case EMPTY_NUMBER_SET, NUMBER, DUPLICATES, NESTING, DEEP_NESTING -> false;
                 };
         throw DynamoDbException.validation(
                 (named ? "The provided starting key is invalid: " : "") + text(fault, wording));

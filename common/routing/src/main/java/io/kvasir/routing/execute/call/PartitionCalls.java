@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.ClusterCodec;
@@ -550,10 +551,12 @@ public final class PartitionCalls {
         if (error.hasThrottling()) {
             return Throttles.failure(error, cache.map());
         }
+        ErrorCode code = ErrorCode.of(error.getCode());
         return new RequestFailure(
-                ErrorCode.of(error.getCode()),
-                error.getMessage(),
-                Optional.empty(),
-                Duration.ofMillis(error.getRetryAfterMs()));
+                        code,
+                        error.getMessage(),
+                        Optional.empty(),
+                        Duration.ofMillis(error.getRetryAfterMs()))
+                .withCause(FailureCause.ofWire(error.getCause(), code, error.getMessage()));
     }
 }

@@ -1,8 +1,8 @@
 package io.kvasir.router.dynamodb.operation.item;
 
+import io.kvasir.model.error.FailureCause;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.Errors;
-import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
-import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
@@ -24,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 
 /// The handler of UpdateItem.
 record UpdateItemHandler(Core core) implements ApiOperation.Handler<CompletableFuture<byte[]>> {
-    private static final String WRONG_OPERAND =
-            "An operand in the update expression has an incorrect data type";
     static final Shape.Structure INPUT =
             Shape.structure("UpdateItemInput")
                     .with("ReturnConsumedCapacity", Shapes.CONSUMED_CAPACITY)
@@ -63,9 +61,13 @@ record UpdateItemHandler(Core core) implements ApiOperation.Handler<CompletableF
                         key.item(),
                         expressions.update(),
                         Requests.write(request, expressions));
-        CompletableFuture<WriteReply> updated =
-                core.callAsync(call, by -> core.items().update(update, by));
-        return (request.has("AttributeUpdates") ? withLegacyMessage(updated) : updated)
+        boolean isLegacy = request.has("AttributeUpdates");
+        return core.callAsync(
+                        call,
+                        by -> {
+                            CompletableFuture<WriteReply> updated = core.items().update(update, by);
+                            return isLegacy ? withLegacyMessage(updated) : updated;
+                        })
                 .thenApply(written -> Requests.reply(core, request, update.key(), written));
     }
 
@@ -73,15 +75,11 @@ record UpdateItemHandler(Core core) implements ApiOperation.Handler<CompletableF
     private static <T> CompletableFuture<T> withLegacyMessage(CompletableFuture<T> updated) {
         return updated.exceptionallyCompose(thrown ->
                 CompletableFuture.failedFuture(
-                        Errors.cause(thrown) instanceof DynamoDbException e
-                                ? withLegacyMessage(e)
+                        Errors.cause(thrown) instanceof RequestFailedException e
+                                        && e.failure().cause() == FailureCause.OPERAND_TYPE
+                                ? e.failure()
+                                        .withMessage("Type mismatch for attribute to update")
+                                        .toException()
                                 : thrown));
-    }
-
-    private static DynamoDbException withLegacyMessage(DynamoDbException e) {
-        boolean operand =
-                e.error().type() == DynamoDbErrorType.VALIDATION
-                        && e.error().message().contains(WRONG_OPERAND);
-        return operand ? DynamoDbException.validation("Type mismatch for attribute to update") : e;
     }
 }

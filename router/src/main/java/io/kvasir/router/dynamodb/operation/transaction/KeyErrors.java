@@ -2,6 +2,7 @@ package io.kvasir.router.dynamodb.operation.transaction;
 
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
@@ -13,8 +14,6 @@ import java.util.Optional;
 /// A collector of invalid keys in a transaction. DynamoDB reports them as cancellation reasons;
 /// only an empty key value fails the request with a ValidationException.
 public final class KeyErrors {
-    private static final String EMPTY_KEY = "One or more parameter values are not valid.";
-
     private final List<CancellationReason> reasons = new ArrayList<>();
 
     /// Checks the next action.
@@ -26,7 +25,7 @@ public final class KeyErrors {
             reasons.add(CancellationReason.NONE);
         } catch (InvalidArgumentException e) {
             String message = String.valueOf(e.getMessage());
-            if (message.startsWith(EMPTY_KEY)) {
+            if (e.failureCause() == FailureCause.EMPTY_KEY) {
                 throw DynamoDbException.validation(message);
             }
             fail(ErrorCode.INVALID_ARGUMENT, message);
