@@ -17,6 +17,7 @@
     <module>tools/compiler</module>
     <module>common/model</module>
     <module>proto</module>
+    <module>common/files</module>
     <module>common/certificates</module>
     <module>common/codec</module>
     <module>common/runtime</module>
@@ -117,6 +118,7 @@
     <dependencies>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-access</artifactId><version>${project.version}</version></dependency>

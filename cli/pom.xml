@@ -16,6 +16,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-access</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-node</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-control-plane</artifactId></dependency>

@@ -15,6 +15,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>

@@ -16,6 +16,7 @@
     <dependencies>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cache</artifactId><version>${project.version}</version></dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-formats</artifactId></dependency>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
   </dependencies>

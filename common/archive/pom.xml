@@ -11,6 +11,7 @@
   <description>Object stores and the formats of backups, exports and imports. Needs no cluster.</description>
 
   <dependencies>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-json</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

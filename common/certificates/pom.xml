@@ -12,6 +12,7 @@
   <description>A certificate authority for the command, `kvasir start` and tests. Not on the separate servers' class path.</description>
 
   <dependencies>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
   </dependencies>
 </project>

@@ -11,6 +11,7 @@
   <description>What every server process has: configuration, metrics and health over HTTP, the gRPC server, life cycle.</description>
 
   <dependencies>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

@@ -12,6 +12,7 @@
   <description>The machines of `kvasir start`. Trial clusters and regions in a directory, run as separate processes or in this one.</description>
 
   <dependencies>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId></dependency>
     <!-- Only for `kvasir start`, so not among the separate servers' jars. -->
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>provided</scope></dependency>

@@ -15,7 +15,7 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-archive</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>dynamodb</artifactId><version>${awssdk.version}</version>
       <exclusions>

@@ -50,6 +50,7 @@ class ArchitectureTest {
     };
 
     private static final String[] EFFECTS = {
+        "io.kvasir.files..",
         "java.io..",
         "java.net..",
         "java.nio.file..",
@@ -64,6 +65,8 @@ class ArchitectureTest {
     /// A module and the other modules that it may depend on.
     private enum Module {
         MODEL,
+        /// Every module may use it.
+        FILES,
         CERTIFICATES,
         PROTO(MODEL),
         RUNTIME(PROTO, MODEL),
@@ -81,7 +84,7 @@ class ArchitectureTest {
         CONTROL(ACCESS, REPLICATION, RUNTIME, PROTO, MODEL),
         ROUTER(JOBS, ARCHIVE, ACCESS, CACHE, PARTIQL, STREAMS, ROUTING, RUNTIME, PROTO, MODEL),
         CLIENT(CACHE, PARTIQL, STREAMS, ROUTING, PROTO, MODEL),
-        ENGINES(CLIENT, FORMATS, ARCHIVE, REPLICATION, STREAMS, ROUTING, MODEL),
+        ENGINES(CLIENT, FORMATS, ARCHIVE, STREAMS, ROUTING, MODEL),
         EMBEDDED(ARCHIVE, NODE, CONTROL, ROUTER, RUNTIME, REPLICATION, MODEL),
         LAUNCHER(
                 EMBEDDED,
@@ -136,7 +139,7 @@ class ArchitectureTest {
                 REPLICATION,
                 PROTO,
                 MODEL),
-        MIGRATE(ARCHIVE, CLI, CLIENT, REPLICATION, ROUTING, MODEL),
+        MIGRATE(ARCHIVE, CLI, CLIENT, ROUTING, MODEL),
         BENCH(ARCHIVE, CERTIFICATES, CLI, LAUNCHER, CLIENT, RUNTIME, PROTO, MODEL);
 
         @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
@@ -187,7 +190,7 @@ class ArchitectureTest {
     private static void holdArrows(Module module) {
         List<String> rejected = new ArrayList<>();
         for (Module other : Module.values()) {
-            if (other != module && !module.uses.contains(other)) {
+            if (other != module && other != Module.FILES && !module.uses.contains(other)) {
                 rejected.add(other.packages());
             }
         }

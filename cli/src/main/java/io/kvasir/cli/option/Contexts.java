@@ -1,6 +1,8 @@
 package io.kvasir.cli.option;
 
 import io.kvasir.cli.option.ClientSecurity.Part;
+import io.kvasir.files.DurableFiles;
+import io.kvasir.files.DurableFiles.Readers;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,8 +11,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -249,15 +249,12 @@ public final class Contexts {
     }
 
     private void write() {
-        List<String> lines = new ArrayList<>();
-        endpoints.forEach((name, addresses) -> lines.add(line(name, addresses)));
-        Path part = file.resolveSibling(file.getFileName() + ".part");
+        StringBuilder text = new StringBuilder();
+        endpoints.forEach((name, addresses) -> text.append(line(name, addresses)).append('\n'));
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
-            Files.deleteIfExists(part);
-            createPrivate(part);
-            Files.write(part, lines);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.replace(
+                    file, StandardCharsets.UTF_8.encode(text.toString()), Readers.OWNER);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -281,16 +278,5 @@ public final class Contexts {
                         words.add(prefix(part) + URLEncoder.encode(value, StandardCharsets.UTF_8)));
         region(name).ifPresent(region -> words.add(REGION_PREFIX + region));
         return String.join(" ", words);
-    }
-
-    private static void createPrivate(Path part) throws IOException {
-        if (part.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(
-                    part,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
-        } else {
-            Files.createFile(part);
-        }
     }
 }

@@ -5,16 +5,15 @@ import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
 import io.kvasir.access.user.UsersFile;
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -50,7 +49,7 @@ record UsersFileEditor(Path file) {
                     StrictJson.within(
                             "users file " + file,
                             () -> changed(exists ? UsersFile.read(target) : "", change));
-            Files.writeString(lock, content, StandardOpenOption.SYNC);
+            DurableFiles.write(lock, StandardCharsets.UTF_8.encode(content));
             if (exists) {
                 copyOwnership(target, lock);
             }
@@ -59,9 +58,8 @@ record UsersFileEditor(Path file) {
             Files.deleteIfExists(lock);
             throw e;
         }
-        try (FileChannel directory = FileChannel.open(target.resolveSibling("."))) {
-            directory.force(true);
-        }
+        // Not part of the rename, because after that the lock may be another command's.
+        DurableFiles.syncDirectory(target.resolveSibling("."));
     }
 
     private static String changed(String before, Consumer<ObjectNode> change) {

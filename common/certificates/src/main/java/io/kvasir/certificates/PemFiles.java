@@ -1,12 +1,12 @@
 package io.kvasir.certificates;
 
+import io.kvasir.files.DurableFiles;
+import io.kvasir.files.DurableFiles.Readers;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,11 +55,11 @@ final class PemFiles {
     }
 
     static void write(Path file, X509CertificateHolder certificate) throws IOException {
-        write(file, new PemObject("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
+        write(file, new PemObject("CERTIFICATE", certificate.getEncoded()), Readers.EVERYONE);
     }
 
     static void write(Path file, PrivateKey key) throws IOException {
-        write(file, new PemObject("PRIVATE KEY", key.getEncoded()), "rw-------");
+        write(file, new PemObject("PRIVATE KEY", key.getEncoded()), Readers.OWNER);
     }
 
     static String text(PemObject content) throws IOException {
@@ -70,15 +70,7 @@ final class PemFiles {
         return text.toString();
     }
 
-    private static void write(Path file, PemObject content, String mode) throws IOException {
-        // A temporary file is private from the start.
-        Path part = Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".", ".part");
-        try {
-            Files.writeString(part, text(content));
-            Files.setPosixFilePermissions(part, PosixFilePermissions.fromString(mode));
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(part);
-        }
+    private static void write(Path file, PemObject content, Readers readers) throws IOException {
+        DurableFiles.replace(file, StandardCharsets.US_ASCII.encode(text(content)), readers);
     }
 }

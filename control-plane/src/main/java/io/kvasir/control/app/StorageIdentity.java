@@ -1,7 +1,7 @@
 package io.kvasir.control.app;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.cluster.StorageId;
-import io.kvasir.replication.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,9 @@
 package io.kvasir.launcher;
 
+import io.kvasir.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,12 +54,9 @@ record ProcessIdentity(long pid, String started) {
         }
     }
 
-    /// No fsync is needed: the process does not survive a power failure.
     void write(Path file) {
         try {
-            Path written = file.resolveSibling(file.getFileName() + ".new");
-            Files.writeString(written, pid + "\n" + started + "\n");
-            Files.move(written, file, java.nio.file.StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.replace(file, StandardCharsets.UTF_8.encode(pid + "\n" + started + "\n"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

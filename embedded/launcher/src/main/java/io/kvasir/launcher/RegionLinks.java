@@ -1,5 +1,6 @@
 package io.kvasir.launcher;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.Closing;
@@ -13,9 +14,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -313,9 +314,9 @@ public final class RegionLinks {
 
     private static void write(Path file, List<Link> links) {
         try {
-            Path written = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(written, links.stream().map(Link::line).toList());
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+            String text =
+                    links.stream().map(link -> link.line() + "\n").collect(Collectors.joining());
+            DurableFiles.replace(file, StandardCharsets.UTF_8.encode(text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,10 +1,10 @@
 package io.kvasir.node.app;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
-import io.kvasir.replication.disk.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,10 +2,10 @@ package io.kvasir.engines.transfer;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
-import io.kvasir.replication.disk.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

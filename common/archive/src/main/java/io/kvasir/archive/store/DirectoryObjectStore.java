@@ -1,11 +1,10 @@
 package io.kvasir.archive.store;
 
 import com.google.common.collect.Comparators;
+import io.kvasir.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,8 +12,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +29,6 @@ public final class DirectoryObjectStore implements ObjectStore {
     private static final String INCOMING = ".incoming";
 
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
-    private static final int WRITE_BYTES_MAX = 256 * 1024;
 
     private final Path root;
 
@@ -63,19 +59,9 @@ public final class DirectoryObjectStore implements ObjectStore {
         try {
             createDirectories(incoming);
             deleteAbandoned(incoming);
-            try (FileChannel file =
-                    FileChannel.open(
-                            temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                OutputStream out = Channels.newOutputStream(file);
-                // The JDK keeps a direct buffer of the largest write's size for each thread.
-                for (int at = 0; at < content.length; at += WRITE_BYTES_MAX) {
-                    out.write(content, at, Math.min(WRITE_BYTES_MAX, content.length - at));
-                }
-                file.force(true);
-            }
+            DurableFiles.write(temporary, ByteBuffer.wrap(content));
             createDirectories(parent(target));
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-            sync(parent(target));
+            DurableFiles.rename(temporary, target);
         } catch (IOException e) {
             var _ = temporary.toFile().delete();
             throw new IOException(
@@ -153,7 +139,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     public void delete(String key) throws IOException {
         Path file = resolve(ObjectKeys.check(key));
         if (Files.deleteIfExists(file)) {
-            sync(parent(file));
+            DurableFiles.syncDirectory(parent(file));
         }
     }
 
@@ -210,13 +196,7 @@ public final class DirectoryObjectStore implements ObjectStore {
         if (!Files.exists(directory)) {
             createDirectories(parent(directory));
             Files.createDirectories(directory);
-            sync(parent(directory));
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
+            DurableFiles.syncDirectory(parent(directory));
         }
     }
 

@@ -1,16 +1,14 @@
 package io.kvasir.routing.map;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.proto.v1.MapUpdate;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -30,8 +28,7 @@ public final class MapFile {
         this.path = path;
     }
 
-    /// Replaces the file atomically. A crash leaves the old or the new file, and a power loss may
-    /// restore the old one.
+    /// Replaces the file atomically and durably.
     public void write(ClusterMap map) throws IOException {
         byte[] body = map.toUpdate().toByteArray();
         CRC32C checksum = new CRC32C();
@@ -42,19 +39,7 @@ public final class MapFile {
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        Path next = path.resolveSibling(path.getFileName() + ".next");
-        try (FileChannel file =
-                FileChannel.open(
-                        next,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.TRUNCATE_EXISTING)) {
-            while (bytes.hasRemaining()) {
-                file.write(bytes);
-            }
-            file.force(true);
-        }
-        Files.move(next, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replace(path, bytes);
     }
 
     /// Reads the map; empty if the file is missing or unusable. The latter is logged.

@@ -1,16 +1,14 @@
 package io.kvasir.runtime.config;
 
+import io.kvasir.files.DurableFiles;
+import io.kvasir.files.DurableFiles.Readers;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -48,18 +46,8 @@ public record ConfigFile(Path path) {
                         .putInt(MAGIC)
                         .putInt(checksum(body))
                         .put(body);
-        Path directory =
-                Files.createDirectories(Objects.requireNonNull(path.toAbsolutePath().getParent()));
-        Path next = Path.of(path + ".next");
-        Files.deleteIfExists(next);
-        Files.createFile(
-                next,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(next, bytes.array(), StandardOpenOption.SYNC);
-        Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel entries = FileChannel.open(directory)) {
-            entries.force(true);
-        }
+        Files.createDirectories(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+        DurableFiles.replace(path, bytes.flip(), Readers.OWNER);
     }
 
     private static int checksum(byte[] body) {

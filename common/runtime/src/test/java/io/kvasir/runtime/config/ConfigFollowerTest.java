@@ -139,7 +139,7 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
 
     @Test
     void appliesWhatItCannotStoreAndRetries() throws IOException {
-        Path obstacle = Files.createDirectories(directory.resolve("copy.next/obstacle"));
+        Path obstacle = Files.createDirectories(directory.resolve(".copy.part/obstacle"));
         ConfigFollower follower = restart();
         assertThat(follower.current()).isEqualTo(held);
         assertThat(follower.state().getUsers().getProblem()).contains("cannot store");

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.control.machine.Admissions;
+import io.kvasir.files.DurableFiles;
 import io.kvasir.launcher.DirectoryLock;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.tls.TlsFiles;
-import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.runtime.file.DirectoryContent;

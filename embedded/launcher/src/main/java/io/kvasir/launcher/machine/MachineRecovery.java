@@ -2,13 +2,13 @@ package io.kvasir.launcher.machine;
 
 import io.kvasir.control.log.StoredState;
 import io.kvasir.control.state.Registry;
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.MachineStatus;
-import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.runtime.tls.MemberTls;
 import java.io.IOException;
 import java.nio.file.Files;

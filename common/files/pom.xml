@@ -1,0 +1,17 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.kvasir</groupId>
+    <artifactId>kvasir</artifactId>
+    <version>0.6.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>kvasir-files</artifactId>
+  <description>Atomic file operations that survive a power failure.</description>
+
+  <properties>
+    <!-- Part of what a user program links against. -->
+    <maven.compiler.release>21</maven.compiler.release>
+  </properties>
+</project>
