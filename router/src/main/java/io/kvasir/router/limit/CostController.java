@@ -8,19 +8,20 @@ import java.util.concurrent.TimeUnit;
 /// Large requests fill the queues of the nodes, and a small request waits behind them. Holding
 /// large ones back in the router shortens that wait. Holding back too many wastes capacity, and the
 /// right amount depends on the cluster, so it is found by measuring. The controller is called after
-/// each [Round] of about 0.2 to 2 s. No field names its state, which is one of these:
+/// each [Round] of about 0.2 to 2 s. Its [State] changes as follows:
 ///
-/// - *Unlimited* (the window is infinite): small requests are fast, or no large ones compete with
-///   them.
-/// - *Measuring* (`slowRounds` is counting): small requests are slower than normal by a quarter,
-///   plus an eighth of the tolerated delay. After four such rounds in a row, the last three become
-///   the *reference*: the throughput and latencies without a window.
-/// - *Limiting* (the window is finite): it starts at 80% of the bytes that were in flight. It
-///   shrinks until small requests are nearly as fast as normal, or large ones are down to 80% of
-///   their throughput. It grows if they fall below that, or if many of them could not wait.
-/// - *Probing* (`isProbing`): after every 24 rounds of limiting, the window doubles for one round,
-///   to notice that the cluster has gained capacity. If throughput exceeds the unlimited one by a
-///   quarter, the probe is repeated, and a second success lifts the window.
+/// - `UNLIMITED` to `MEASURING`: small requests are slower than normal by a quarter, plus an eighth
+///   of the tolerated delay. A round in which they are not leads back.
+/// - `MEASURING` to `LIMITING`: three further slow rounds have become the *reference*, the
+///   throughput and latencies without a window. The window starts at 80% of the bytes that were in
+///   flight. It shrinks until small requests are nearly as fast as normal, or large ones are down
+///   to 80% of their throughput. It grows if they fall below that, or if many of them could not
+///   wait.
+/// - `LIMITING` to `PROBING`: 24 rounds have passed.
+/// - `PROBING` to `CONFIRMING`, and from there to `UNLIMITED`: throughput exceeds the unlimited one
+///   by a quarter. Otherwise both return to `LIMITING`.
+/// - Any state to `UNLIMITED`: no large requests compete with small ones. The invariants name the
+///   other reasons to lift a window.
 ///
 /// Invariants:
 ///
@@ -38,6 +39,20 @@ import java.util.concurrent.TimeUnit;
 /// gets take 1.6 ms, which is normal plus 1/32 of the tolerated delay, or when the scans are down
 /// to 80%.
 final class CostController {
+    private enum State {
+        /// No window: small requests are fast, or no large ones compete with them.
+        UNLIMITED,
+        /// No window yet: small requests are slow, and each round is added to the reference.
+        MEASURING,
+        /// The window is resized after each round.
+        LIMITING,
+        /// The window is doubled for one round, to notice that the cluster has gained capacity.
+        PROBING,
+        /// The window stays doubled for a second round, because one success may be noise.
+        CONFIRMING
+    }
+
+    /// The share of their unlimited throughput that large requests keep.
     private static final double SHARE = 0.8;
 
     /// While large requests keep more than this share of their throughput, the window has only
@@ -59,6 +74,8 @@ final class CostController {
     private static final double SIGNIFICANT = 1.25;
 
     private static final int REFERENCE_ROUNDS = 3;
+
+    /// A window is lifted after this many rounds in a row in which it did not help.
     private static final int TRIAL_ROUNDS = 8;
 
     /// After this many rounds, a *probe* doubles the window for one, to detect new capacity.
@@ -77,14 +94,15 @@ final class CostController {
     private static final int WAIT_LATENCIES_MAX = 6;
 
     private final long toleratedNanos;
-    private double window = Double.POSITIVE_INFINITY;
+    private State state = State.UNLIMITED;
+    private double window;
     private double normalNanos;
     private Round reference = new Round();
     private double fullThroughput;
     private double recentThroughput;
     private int roundsSinceProbe;
     private long ageNanos;
-    private int slowRounds;
+    private int referenceRounds;
     private int usefulRounds;
     private int uselessRoundsInARow;
 
@@ -94,7 +112,11 @@ final class CostController {
 
     /// The window in bytes; infinite if there is none.
     double window() {
-        return isProbing() ? 2 * window : window;
+        return switch (state) {
+            case UNLIMITED, MEASURING -> Double.POSITIVE_INFINITY;
+            case LIMITING -> window;
+            case PROBING, CONFIRMING -> 2 * window;
+        };
     }
 
     /// Returns how long a request may wait for the window, given the time until its deadline.
@@ -112,13 +134,15 @@ final class CostController {
         }
         if (!round.isContended()) {
             lift();
-        } else if (Double.isInfinite(window)) {
-            observe(round);
-        } else if (isProbing()) {
-            endProbe(round);
-        } else {
-            resize(round);
-            review(round);
+            return;
+        }
+        switch (state) {
+            case UNLIMITED, MEASURING -> observe(round);
+            case LIMITING -> {
+                resize(round);
+                review(round);
+            }
+            case PROBING, CONFIRMING -> endProbe(round);
         }
     }
 
@@ -132,11 +156,14 @@ final class CostController {
             lift();
             return;
         }
-        // The load may have begun in the middle of the first round.
-        if (++slowRounds > 1) {
-            reference.add(round);
+        if (state == State.UNLIMITED) {
+            // The load may have begun in the middle of this round, so it is no reference.
+            state = State.MEASURING;
+            return;
         }
-        if (slowRounds > REFERENCE_ROUNDS) {
+        reference.add(round);
+        if (++referenceRounds == REFERENCE_ROUNDS) {
+            state = State.LIMITING;
             fullThroughput = reference.throughput();
             recentThroughput = fullThroughput;
             window = SHARE * reference.heldBytes();
@@ -151,18 +178,19 @@ final class CostController {
         window = Math.max(BYTES_MIN, window * Math.min(GROWTH, factor));
         recentThroughput += WEIGHT * (round.throughput() - recentThroughput);
         fullThroughput = Math.max(fullThroughput, recentThroughput);
-        roundsSinceProbe++;
-    }
-
-    private boolean isProbing() {
-        return roundsSinceProbe >= PROBE_PERIOD_ROUNDS;
+        if (++roundsSinceProbe == PROBE_PERIOD_ROUNDS) {
+            state = State.PROBING;
+        }
     }
 
     /// Lifts the window after two probes in a row have clearly beaten the reference.
     private void endProbe(Round round) {
         if (round.throughput() < SIGNIFICANT * fullThroughput) {
             roundsSinceProbe = 0;
-        } else if (roundsSinceProbe++ > PROBE_PERIOD_ROUNDS) {
+            state = State.LIMITING;
+        } else if (state == State.PROBING) {
+            state = State.CONFIRMING;
+        } else {
             lift();
         }
     }
@@ -188,11 +216,11 @@ final class CostController {
     }
 
     private void lift() {
-        window = Double.POSITIVE_INFINITY;
+        state = State.UNLIMITED;
         reference = new Round();
         ageNanos = 0;
         roundsSinceProbe = 0;
-        slowRounds = 0;
+        referenceRounds = 0;
         usefulRounds = 0;
         uselessRoundsInARow = 0;
     }
