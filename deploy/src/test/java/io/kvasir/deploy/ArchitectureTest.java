@@ -45,7 +45,7 @@ class ArchitectureTest {
         "io.kvasir.control.state..",
         "io.kvasir.control.placement..",
         "io.kvasir.control.operation..",
-        "io.kvasir.control.health..",
+        "io.kvasir.control.observed..",
         "io.kvasir.routing.transaction",
     };
 

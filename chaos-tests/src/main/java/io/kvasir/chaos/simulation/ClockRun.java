@@ -1,9 +1,9 @@
 package io.kvasir.chaos.simulation;
 
 import io.kvasir.chaos.simulation.cluster.RunResult;
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.state.ClusterState;

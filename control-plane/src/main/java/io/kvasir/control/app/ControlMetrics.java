@@ -1,10 +1,10 @@
 package io.kvasir.control.app;
 
 import io.kvasir.control.capacity.DesiredNodeCount;
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
 import io.kvasir.control.log.ControlStateMachine;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;

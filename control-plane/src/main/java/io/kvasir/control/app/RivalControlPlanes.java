@@ -1,6 +1,6 @@
 package io.kvasir.control.app;
 
-import io.kvasir.control.health.RivalLeaders;
+import io.kvasir.control.observed.RivalLeaders;
 import io.kvasir.control.verdict.SplitMembership;
 import io.kvasir.control.verdict.SplitMembership.Side;
 import io.kvasir.model.partition.ReplicaId;

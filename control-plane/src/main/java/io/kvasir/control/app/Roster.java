@@ -4,7 +4,7 @@ import static io.kvasir.control.app.ControlPlaneConfig.MEMBERS_MAX;
 import static io.kvasir.proto.HealthReports.degraded;
 
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
-import io.kvasir.control.health.ControlPlanePoll;
+import io.kvasir.control.observed.ControlPlanePoll;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;

@@ -1,6 +1,6 @@
 package io.kvasir.control.capacity;
 
-import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.observed.NodeCapacity;
 import java.util.List;
 
 /// The number of storage nodes needed for the cluster's disk and CPU use, as a signal for an

@@ -1,10 +1,10 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.SlowNodes.Outlier;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.SlowNodes.Outlier;
 import io.kvasir.control.operation.ClusterOperation;
 import io.kvasir.control.operation.OperationHistory;
 import io.kvasir.control.placement.plan.ClusterSnapshot;

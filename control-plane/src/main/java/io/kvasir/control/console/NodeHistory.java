@@ -1,8 +1,8 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.health.NodeDelays;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.observed.NodeDelays;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;

@@ -1,7 +1,7 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.PartitionLoad;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.PartitionLoad;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;

@@ -1,6 +1,6 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.health.PartitionLoad;
+import io.kvasir.control.observed.PartitionLoad;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.ConsumedUnits;
 import io.kvasir.control.state.Catalog;

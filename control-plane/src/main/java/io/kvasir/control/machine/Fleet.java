@@ -1,7 +1,7 @@
 package io.kvasir.control.machine;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.Registry;

@@ -1,7 +1,7 @@
 package io.kvasir.control.operation;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.operation.ClusterOperation.Kind;
 import io.kvasir.control.operation.Ending.Outcome;
 import io.kvasir.control.placement.plan.ClusterSnapshot;

@@ -1,9 +1,9 @@
 package io.kvasir.control.operation;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.Seal;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.ReplicaLoad;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.Seal;
 import io.kvasir.control.operation.ClusterOperation.Kind;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.MergeEntry;

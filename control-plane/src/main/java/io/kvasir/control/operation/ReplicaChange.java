@@ -1,6 +1,6 @@
 package io.kvasir.control.operation;
 
-import io.kvasir.control.health.GroupReport;
+import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.partition.PartitionId;

@@ -1,10 +1,10 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.Seal;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.Seal;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;

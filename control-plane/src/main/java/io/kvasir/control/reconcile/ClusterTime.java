@@ -1,8 +1,8 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.ClockReading;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.ClockReading;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
 import java.util.ArrayList;

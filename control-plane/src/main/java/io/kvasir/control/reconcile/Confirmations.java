@@ -1,9 +1,9 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.RulesReport;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.RulesReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.MergeEntry;

@@ -1,8 +1,8 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.ControlPlanePoll;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.ControlPlanePoll;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.ClusterState;

@@ -1,6 +1,6 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command.RepairRules;

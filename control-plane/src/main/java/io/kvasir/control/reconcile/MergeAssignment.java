@@ -1,6 +1,6 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.GroupReport;
+import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;

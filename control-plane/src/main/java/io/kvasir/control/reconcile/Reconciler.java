@@ -1,8 +1,8 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.SlowNodes.Outlier;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.CommandResult;
+import io.kvasir.control.observed.SlowNodes.Outlier;
 import io.kvasir.control.operation.OperationHistory;
 import io.kvasir.control.placement.Planner;
 import io.kvasir.control.placement.plan.ClusterSnapshot;

@@ -1,6 +1,6 @@
 package io.kvasir.control.service;
 
-import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;

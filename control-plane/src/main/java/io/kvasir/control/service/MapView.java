@@ -1,7 +1,7 @@
 package io.kvasir.control.service;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.TableEntry;

@@ -1,13 +1,13 @@
 package io.kvasir.control.service;
 
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeDelays;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.ReportedTables;
-import io.kvasir.control.health.RulesReport;
-import io.kvasir.control.health.Seal;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeDelays;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.ReplicaLoad;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.ReportedTables;
+import io.kvasir.control.observed.RulesReport;
+import io.kvasir.control.observed.Seal;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
 import io.kvasir.control.reconcile.ClusterTime;

@@ -1,7 +1,7 @@
 package io.kvasir.control.service;
 
-import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.operation.ClusterOperation;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.balance.LeaderBalance;

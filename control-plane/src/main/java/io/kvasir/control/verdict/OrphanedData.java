@@ -1,6 +1,6 @@
 package io.kvasir.control.verdict;
 
-import io.kvasir.control.health.ReportedTables;
+import io.kvasir.control.observed.ReportedTables;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.key.KeyspaceId;

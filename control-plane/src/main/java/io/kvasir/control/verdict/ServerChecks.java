@@ -1,7 +1,7 @@
 package io.kvasir.control.verdict;
 
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.HealthReports;

@@ -2,8 +2,8 @@ package io.kvasir.control.verdict;
 
 import static java.util.Objects.requireNonNull;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.RivalLeaders.Rivals;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.RivalLeaders.Rivals;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.partition.ReplicaId;

@@ -1,9 +1,9 @@
 package io.kvasir.control.verdict;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeDelays;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeDelays;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;

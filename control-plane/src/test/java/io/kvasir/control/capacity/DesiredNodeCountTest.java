@@ -2,7 +2,7 @@ package io.kvasir.control.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.observed.NodeCapacity;
 import java.util.Collections;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;

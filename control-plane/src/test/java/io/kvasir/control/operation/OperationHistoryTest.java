@@ -2,7 +2,7 @@ package io.kvasir.control.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.operation.ClusterOperation.Kind;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.FleetPlanner;
 import io.kvasir.control.machine.FleetPlanner.Step;
 import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;

@@ -2,7 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.observed.ReplicaLoad;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;

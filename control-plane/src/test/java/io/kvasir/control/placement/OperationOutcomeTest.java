@@ -2,7 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.operation.Ending;
 import io.kvasir.control.operation.OperationHistory;

@@ -1,12 +1,12 @@
 package io.kvasir.control.placement;
 
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeDelays;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.ReplicaReports;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeDelays;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
+import io.kvasir.control.observed.ReplicaLoad;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.ReplicaReports;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;

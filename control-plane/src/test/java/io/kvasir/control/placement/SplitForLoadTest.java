@@ -2,7 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.NodeCapacity;
+import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.MergeLimits;
 import io.kvasir.control.placement.plan.Overview;

@@ -3,10 +3,10 @@ package io.kvasir.control.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.control.health.ControlPlanePoll;
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.ControlPlanePoll;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;

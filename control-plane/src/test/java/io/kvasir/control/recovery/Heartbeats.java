@@ -2,9 +2,9 @@ package io.kvasir.control.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.Observed;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;

@@ -3,8 +3,8 @@ package io.kvasir.control.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.control.health.NodeCapacity;
-import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.observed.NodeCapacity;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;

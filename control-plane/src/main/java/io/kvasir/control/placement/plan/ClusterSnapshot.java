@@ -1,12 +1,12 @@
 package io.kvasir.control.placement.plan;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.Observed;
-import io.kvasir.control.health.PartitionLoad;
-import io.kvasir.control.health.ReplicaLoad;
-import io.kvasir.control.health.ReplicaReport;
-import io.kvasir.control.health.RulesReport;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.Observed;
+import io.kvasir.control.observed.PartitionLoad;
+import io.kvasir.control.observed.ReplicaLoad;
+import io.kvasir.control.observed.ReplicaReport;
+import io.kvasir.control.observed.RulesReport;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.Level;

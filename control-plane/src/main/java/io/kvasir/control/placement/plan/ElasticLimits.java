@@ -1,7 +1,7 @@
 package io.kvasir.control.placement.plan;
 
-import io.kvasir.control.health.PartitionLoad;
-import io.kvasir.control.health.ReplicaLoad;
+import io.kvasir.control.observed.PartitionLoad;
+import io.kvasir.control.observed.ReplicaLoad;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import java.time.Duration;
 

@@ -1,6 +1,6 @@
 package io.kvasir.control.placement.plan;
 
-import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.Overview.PartitionView;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;

@@ -1,10 +1,10 @@
 package io.kvasir.control.placement.plan;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.PartitionLoad;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.PartitionLoad;
+import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;

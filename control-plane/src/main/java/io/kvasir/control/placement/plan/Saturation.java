@@ -1,6 +1,6 @@
 package io.kvasir.control.placement.plan;
 
-import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.model.cluster.NodeId;
 import java.time.Duration;
 import java.util.HashMap;

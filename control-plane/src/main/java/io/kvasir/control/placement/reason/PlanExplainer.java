@@ -1,8 +1,8 @@
 package io.kvasir.control.placement.reason;
 
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
+import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;

@@ -1,6 +1,6 @@
 package io.kvasir.control.placement.repair;
 
-import io.kvasir.control.health.GroupReport;
+import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Moves;

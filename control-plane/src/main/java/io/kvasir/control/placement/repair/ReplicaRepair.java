@@ -1,7 +1,7 @@
 package io.kvasir.control.placement.repair;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.NodeHealth;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.Moves;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;

@@ -1,7 +1,7 @@
 package io.kvasir.control.placement.split;
 
-import io.kvasir.control.health.PartitionLoad;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.observed.PartitionLoad;
+import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;

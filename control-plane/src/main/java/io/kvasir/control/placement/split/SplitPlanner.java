@@ -1,8 +1,8 @@
 package io.kvasir.control.placement.split;
 
-import io.kvasir.control.health.GroupReport;
-import io.kvasir.control.health.PartitionLoad;
-import io.kvasir.control.health.ReplicaReport;
+import io.kvasir.control.observed.GroupReport;
+import io.kvasir.control.observed.PartitionLoad;
+import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.placement.plan.ElasticLimits;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.Overview.PartitionView;

@@ -1,4 +1,4 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 /// The load on all replicas of a partition, in capacity units per second.
 ///

@@ -1,4 +1,4 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

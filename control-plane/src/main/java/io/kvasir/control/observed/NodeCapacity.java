@@ -1,4 +1,4 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 import io.kvasir.model.cluster.DiskReserve;
 import java.util.OptionalDouble;

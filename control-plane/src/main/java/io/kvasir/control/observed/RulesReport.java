@@ -1,4 +1,4 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.TableSize;

@@ -1,4 +1,4 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 /// A node's liveness, judged by the leader from heartbeats.
 public enum NodeHealth {

@@ -1,8 +1,8 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
-import io.kvasir.control.health.NodeDelays.Pings;
-import io.kvasir.control.health.SlowNodes.Cause;
-import io.kvasir.control.health.SlowNodes.Outlier;
+import io.kvasir.control.observed.NodeDelays.Pings;
+import io.kvasir.control.observed.SlowNodes.Cause;
+import io.kvasir.control.observed.SlowNodes.Outlier;
 import io.kvasir.model.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.health.SlowNodes.Cause;
+import io.kvasir.control.observed.SlowNodes.Cause;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;

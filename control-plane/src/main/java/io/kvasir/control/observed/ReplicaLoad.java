@@ -1,4 +1,4 @@
-package io.kvasir.control.health;
+package io.kvasir.control.observed;
 
 /// The load on a replica.
 ///
