@@ -1,6 +1,7 @@
 package io.kvasir.control.app;
 
 import io.kvasir.control.capacity.DesiredNodeCount;
+import io.kvasir.control.health.Warning;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeHealth;
@@ -12,7 +13,6 @@ import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
 import io.kvasir.control.service.Servers;
 import io.kvasir.control.state.ClusterState;
-import io.kvasir.control.verdict.Warning;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.replication.ReplicaStatus;

@@ -1,8 +1,8 @@
 package io.kvasir.control.app;
 
+import io.kvasir.control.health.SplitMembership;
+import io.kvasir.control.health.SplitMembership.Side;
 import io.kvasir.control.observed.RivalLeaders;
-import io.kvasir.control.verdict.SplitMembership;
-import io.kvasir.control.verdict.SplitMembership.Side;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.v1.HealthProblem;

@@ -1,9 +1,9 @@
 package io.kvasir.control.console;
 
+import io.kvasir.control.health.CheckedServer;
+import io.kvasir.control.health.RouterSightings;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
-import io.kvasir.control.verdict.CheckedServer;
-import io.kvasir.control.verdict.RouterSightings;
 import io.kvasir.proto.internal.v1.CertificateSummary;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.MachineStatus;

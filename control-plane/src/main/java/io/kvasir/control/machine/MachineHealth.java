@@ -1,7 +1,7 @@
 package io.kvasir.control.machine;
 
+import io.kvasir.control.health.CheckedServer;
 import io.kvasir.control.state.Registry;
-import io.kvasir.control.verdict.CheckedServer;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.SelfCheck;

@@ -1,12 +1,12 @@
 package io.kvasir.control.service;
 
+import io.kvasir.control.health.StopDanger;
+import io.kvasir.control.health.StopWaits;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.operation.ClusterOperation;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.Command;
-import io.kvasir.control.verdict.StopDanger;
-import io.kvasir.control.verdict.StopWaits;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;

@@ -1,5 +1,6 @@
 package io.kvasir.control.service;
 
+import io.kvasir.control.health.StopWaits;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.operation.ClusterOperation;
@@ -17,7 +18,6 @@ import io.kvasir.control.state.MergeEntry;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.Reply;
 import io.kvasir.control.state.SplitEntry;
-import io.kvasir.control.verdict.StopWaits;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;

@@ -2,6 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.observed.ControlPlanePoll;
 import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeReport;
@@ -13,7 +14,6 @@ import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.Command;
-import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;

@@ -2,6 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.OrphanedData;
 import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.observed.Observed;
@@ -11,7 +12,6 @@ import io.kvasir.control.observed.ReplicaReports;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
-import io.kvasir.control.verdict.OrphanedData;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;

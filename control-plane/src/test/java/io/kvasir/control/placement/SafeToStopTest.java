@@ -3,7 +3,7 @@ package io.kvasir.control.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.control.verdict.StopWaits;
+import io.kvasir.control.health.StopWaits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.CheckedServer;
+import io.kvasir.control.health.ServerChecks;
 import io.kvasir.control.placement.plan.ZonePolicy;
-import io.kvasir.control.verdict.CheckedServer;
-import io.kvasir.control.verdict.ServerChecks;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.ServerInfo;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.PartitionEntry;
-import io.kvasir.control.verdict.ClusterHealth;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;

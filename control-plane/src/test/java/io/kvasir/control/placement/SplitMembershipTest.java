@@ -2,6 +2,7 @@ package io.kvasir.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.observed.Observed;
@@ -10,7 +11,6 @@ import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.observed.ReplicaReports;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
-import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;

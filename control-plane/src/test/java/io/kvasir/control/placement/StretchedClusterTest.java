@@ -3,11 +3,11 @@ package io.kvasir.control.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.Command;
-import io.kvasir.control.verdict.ClusterHealth;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.testkit.Seed;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.kvasir.control.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.kvasir.control.health.ClusterHealth;
+import io.kvasir.control.health.OrphanedData;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.Planner;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.service.ManyTables;
 import io.kvasir.control.state.StateRecord;
-import io.kvasir.control.verdict.ClusterHealth;
-import io.kvasir.control.verdict.OrphanedData;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.TableName;

@@ -1,4 +1,4 @@
-package io.kvasir.control.verdict;
+package io.kvasir.control.health;
 
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.observed.NodeReport;

@@ -1,4 +1,4 @@
-package io.kvasir.control.verdict;
+package io.kvasir.control.health;
 
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.v1.HealthProblem;

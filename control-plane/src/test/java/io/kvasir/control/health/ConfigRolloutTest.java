@@ -1,4 +1,4 @@
-package io.kvasir.control.verdict;
+package io.kvasir.control.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.kvasir.control.verdict;
+package io.kvasir.control.health;
 
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
