@@ -329,7 +329,7 @@ public final class ControlPlane implements AutoCloseable {
         InspectionService own = parts.servers().own();
         own.addCheck(parts.tls()::check);
         own.addCheck(parts.routers()::check);
-        SharedSettings.report(own, parts.config());
+        ComparedControlPlaneSettings.report(own, parts.config());
         parts.held().ifPresent(held -> own.addCheck(held::check));
         if (!parts.config().peers().isEmpty()) {
             Peer self = parts.peers().self();

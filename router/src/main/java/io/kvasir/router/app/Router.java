@@ -263,7 +263,7 @@ public final class Router implements AutoCloseable {
     private static void addChecks(Shared shared, InspectionService own) {
         own.addCheck(shared.tls::check);
         own.addCheck(new NodePings(shared.core.execution().calls()::connections)::check);
-        SharedSettings.report(
+        ComparedRouterSettings.report(
                 own,
                 shared.config,
                 shared.jobs.features().regions().linked(),

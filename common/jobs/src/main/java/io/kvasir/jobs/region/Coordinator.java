@@ -85,7 +85,7 @@ public final class Coordinator {
 
     /// Calls the control plane only if the change has an effect on the known state.
     private LocalReplica change(LocalReplica known, UnaryOperator<LocalReplica> change) {
-        if (change.apply(SharedSettings.observed(known, region.nowMs())).equals(known)) {
+        if (change.apply(GlobalTableSettings.observed(known, region.nowMs())).equals(known)) {
             return known;
         }
         return region.change(

@@ -44,7 +44,7 @@ public final class GlobalTables {
                         table,
                         target,
                         (replica, join) ->
-                                SharedSettings.withStream(replica, join, region.nowMs()));
+                                GlobalTableSettings.withStream(replica, join, region.nowMs()));
         try {
             // The caller should see the stream at once. A step can lose against the coordinator's.
             for (int i = 0; i < STREAM_STEPS_MAX && !hasStream(added); i++) {

@@ -86,7 +86,7 @@ public final class LocalPeer implements Peer {
                         .setSelf(route.getTo())
                         .setRulesRevision(1)
                         .setGroup(LocalReplica.union(request.getGroup(), joining.build()))
-                        .putAllObserved(SharedSettings.values(request.getDefinition()))
+                        .putAllObserved(GlobalTableSettings.values(request.getDefinition()))
                         .build();
         // The caller is authorized for the route's table, and to set neither policies nor tags.
         CreateTableRequest.Builder definition =

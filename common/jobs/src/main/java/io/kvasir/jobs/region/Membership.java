@@ -49,7 +49,7 @@ public final class Membership {
                         stored -> {
                             requireAddable(stored, target);
                             return stored.phase() == Phase.REMOVED
-                                    ? SharedSettings.observed(
+                                    ? GlobalTableSettings.observed(
                                             stored.initial(ids.get(), region.name()),
                                             region.nowMs())
                                     : stored;
@@ -63,7 +63,7 @@ public final class Membership {
                                 PeerJoinRequest.newBuilder()
                                         .setRoute(replica.routeTo(member))
                                         .setGroup(replica.group())
-                                        .setDefinition(SharedSettings.definition(replica))
+                                        .setDefinition(GlobalTableSettings.definition(replica))
                                         .build())));
     }
 

@@ -74,7 +74,7 @@ public record Region(
     LocalReplica change(TableName table, UnaryOperator<LocalReplica> change) {
         for (int attempt = 1; ; attempt++) {
             LocalReplica stored = describe(table);
-            LocalReplica changed = change.apply(SharedSettings.observed(stored, nowMs()));
+            LocalReplica changed = change.apply(GlobalTableSettings.observed(stored, nowMs()));
             try {
                 return changed.state().equals(stored.state())
                         ? stored

@@ -10,8 +10,8 @@ import io.kvasir.proto.internal.v1.SharedSetting;
 import io.kvasir.proto.v1.RejectedSetting;
 import java.util.List;
 
-/// The [SharedSettings] that regions cannot apply. Each region lists its own in a register, so they
-/// are gossiped with the settings and every router can report them.
+/// The [GlobalTableSettings] that regions cannot apply. Each region lists its own in a register, so
+/// they are gossiped with the settings and every router can report them.
 final class RejectedSettings {
     private static final String REGISTER = "rejected/";
     private static final int REJECTIONS_MAX = Limits.GLOBAL_INDEXES_MAX;
@@ -22,7 +22,7 @@ final class RejectedSettings {
     static SettingRejection rejection(LocalReplica replica, String name, String reason) {
         return SettingRejection.newBuilder()
                 .setName(name)
-                .setChangedMs(SharedSettings.register(replica, name).getChangedMs())
+                .setChangedMs(GlobalTableSettings.register(replica, name).getChangedMs())
                 .setReason(reason)
                 .build();
     }
@@ -33,10 +33,11 @@ final class RejectedSettings {
         if (rejections.equals(stored(replica, replica.self()))) {
             return replica;
         }
-        return SharedSettings.with(
+        return GlobalTableSettings.with(
                 replica,
                 List.of(
-                        SharedSettings.write(replica, REGISTER + replica.self().getRegion(), nowMs)
+                        GlobalTableSettings.write(
+                                        replica, REGISTER + replica.self().getRegion(), nowMs)
                                 .addAllRejections(rejections)
                                 .build()));
     }
@@ -46,7 +47,8 @@ final class RejectedSettings {
         return stored(replica, member).stream()
                 .filter(each ->
                         each.getChangedMs()
-                                == SharedSettings.register(replica, each.getName()).getChangedMs())
+                                == GlobalTableSettings.register(replica, each.getName())
+                                        .getChangedMs())
                 .map(each ->
                         RejectedSetting.newBuilder()
                                 .setName(each.getName())
@@ -57,7 +59,8 @@ final class RejectedSettings {
     }
 
     private static List<SettingRejection> stored(LocalReplica replica, GroupMember member) {
-        SharedSetting register = SharedSettings.register(replica, REGISTER + member.getRegion());
+        SharedSetting register =
+                GlobalTableSettings.register(replica, REGISTER + member.getRegion());
         return register.getMember().equals(member.getId())
                 ? register.getRejectionsList()
                 : List.of();

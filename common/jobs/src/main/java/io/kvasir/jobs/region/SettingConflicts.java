@@ -1,6 +1,6 @@
 package io.kvasir.jobs.region;
 
-import static io.kvasir.jobs.region.SharedSettings.ABSENT;
+import static io.kvasir.jobs.region.GlobalTableSettings.ABSENT;
 import static io.kvasir.model.table.SharedSettingNames.CAPACITY;
 import static io.kvasir.model.table.SharedSettingNames.INDEX;
 import static io.kvasir.model.table.SharedSettingNames.INDEX_CAPACITY;
@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The resolution of conflicts between different [SharedSettings], where it loses nothing. A
+/// The resolution of conflicts between different [GlobalTableSettings], where it loses nothing. A
 /// resolution is only a millisecond later than the value that it replaces, so it never overrides a
 /// user's later change.
 final class SettingConflicts {
@@ -32,7 +32,7 @@ final class SettingConflicts {
                         .ifPresent(resolutions::add);
             }
         }
-        return SharedSettings.with(replica, resolutions);
+        return GlobalTableSettings.with(replica, resolutions);
     }
 
     /// Whether an index existed only in removed regions, so that no user could delete it.
@@ -47,12 +47,12 @@ final class SettingConflicts {
     /// Moves an index to its table's billing mode, if they differ only because two regions changed
     /// them concurrently. DynamoDB's API cannot represent such a table.
     private static Optional<SharedSetting> inBillingMode(LocalReplica replica, String index) {
-        UpdateTableRequest table = SharedSettings.register(replica, CAPACITY).getValue();
-        SharedSetting capacity = SharedSettings.register(replica, INDEX_CAPACITY + index);
+        UpdateTableRequest table = GlobalTableSettings.register(replica, CAPACITY).getValue();
+        SharedSetting capacity = GlobalTableSettings.register(replica, INDEX_CAPACITY + index);
         boolean isProvisioned = table.hasProvisioned();
         if (!capacity.hasTableProvisioned()
                 || capacity.getTableProvisioned() == isProvisioned
-                || SharedSettings.indexCapacity(capacity.getValue()).hasProvisioned()
+                || GlobalTableSettings.indexCapacity(capacity.getValue()).hasProvisioned()
                         == isProvisioned) {
             return Optional.empty();
         }
@@ -72,6 +72,6 @@ final class SettingConflicts {
 
     private static SharedSetting.Builder successor(
             LocalReplica replica, SharedSetting register, UpdateTableRequest value) {
-        return SharedSettings.write(replica, register.getName(), 0).setValue(value);
+        return GlobalTableSettings.write(replica, register.getName(), 0).setValue(value);
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The part of a replica's control loop that applies the [SharedSettings] to its table, and records
-/// those that the control plane rejects.
+/// The part of a replica's control loop that applies the [GlobalTableSettings] to its table, and
+/// records those that the control plane rejects.
 final class SettingsReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReconciler.class);
 
@@ -39,15 +39,15 @@ final class SettingsReconciler {
     /// Whether the table has all shared settings, and reports none as rejected.
     static boolean isDone(LocalReplica replica) {
         return SettingConflicts.resolved(replica).equals(replica)
-                && SharedSettings.steps(replica).isEmpty()
+                && GlobalTableSettings.steps(replica).isEmpty()
                 && RejectedSettings.of(replica, replica.self()).isEmpty();
     }
 
     private void apply(LocalReplica stored) {
         LocalReplica replica =
-                SettingConflicts.resolved(SharedSettings.observed(stored, region.nowMs()));
+                SettingConflicts.resolved(GlobalTableSettings.observed(stored, region.nowMs()));
         List<SettingRejection> rejections = new ArrayList<>();
-        for (SharedSettings.Step step : SharedSettings.steps(replica)) {
+        for (GlobalTableSettings.Step step : GlobalTableSettings.steps(replica)) {
             try {
                 var _ = region.store(step.replica(), step.update());
                 return;
@@ -76,7 +76,7 @@ final class SettingsReconciler {
     }
 
     /// Whether the step may succeed once an index is built or deleted.
-    private static boolean awaitsIndex(LocalReplica replica, SharedSettings.Step step) {
+    private static boolean awaitsIndex(LocalReplica replica, GlobalTableSettings.Step step) {
         return step.name().startsWith(INDEX)
                 && replica.table().indexes().stream()
                         .anyMatch(index -> index.state() != Index.State.ACTIVE);

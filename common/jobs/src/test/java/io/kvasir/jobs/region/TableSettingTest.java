@@ -25,7 +25,7 @@ class TableSettingTest {
         CreateTableRequest table = CreateTableRequest.getDefaultInstance();
         CreateTableRequest changed = table.toBuilder().setSettings(onlyWith(setting)).build();
 
-        assertThat(!SharedSettings.values(changed).equals(SharedSettings.values(table)))
+        assertThat(!GlobalTableSettings.values(changed).equals(GlobalTableSettings.values(table)))
                 .isEqualTo(setting.scope() == TableSetting.Scope.SHARED);
     }
 

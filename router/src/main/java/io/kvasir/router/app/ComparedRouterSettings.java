@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The settings that should be equal on all routers, because clients would notice a difference.
-final class SharedSettings {
-    private SharedSettings() {}
+final class ComparedRouterSettings {
+    private ComparedRouterSettings() {}
 
     /// @param regions the names in the file `regions`
     /// @param keyIds those in the file `dynamodb-credentials`
@@ -21,7 +21,9 @@ final class SharedSettings {
                 id -> id.startsWith("owner-") && config.security().overridable().isPresent());
         own.share(
                         "archives",
-                        config.jobs().archives().stream().map(SharedSettings::archive).toList())
+                        config.jobs().archives().stream()
+                                .map(ComparedRouterSettings::archive)
+                                .toList())
                 .share("audit", config.security().audit())
                 .share("dynamodb-account", dynamodb.account())
                 .share(

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 
 /// The settings that should be equal on all control planes, or an election changes the cluster's
 /// behaviour.
-final class SharedSettings {
-    private SharedSettings() {}
+final class ComparedControlPlaneSettings {
+    private ComparedControlPlaneSettings() {}
 
     static void report(InspectionService own, ControlPlaneConfig config) {
         ElasticLimits elastic = config.elastic();

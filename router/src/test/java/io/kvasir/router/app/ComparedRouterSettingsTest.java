@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class SharedSettingsTest {
+class ComparedRouterSettingsTest {
     @Test
     void anArchiveIsItsStoreAndItsEncryptionWithoutSecretsOrLocalPaths() {
         assertThat(
-                        SharedSettings.archive(
+                        ComparedRouterSettings.archive(
                                 "a=s3://b/p?region=r&key-file=/k&credentials=/c&endpoint=https://u:secret@h"))
                 .isEqualTo("a=s3://b/p[encrypted, endpoint=https://<redacted>@h, region=r]");
-        assertThat(SharedSettings.archive("a=file:/b")).isEqualTo("a=file:/b[]");
+        assertThat(ComparedRouterSettings.archive("a=file:/b")).isEqualTo("a=file:/b[]");
     }
 }

@@ -38,10 +38,10 @@ import java.util.stream.Stream;
 /// The settings that all replicas share: capacity, TTL, stream and global indexes. Each is a
 /// last-writer-wins register. The control plane records when users change them. Below cluster level
 /// 8, local changes are found only by comparing the table with its last observation.
-final class SharedSettings {
+final class GlobalTableSettings {
     static final UpdateTableRequest ABSENT = UpdateTableRequest.getDefaultInstance();
 
-    private SharedSettings() {}
+    private GlobalTableSettings() {}
 
     /// An update that moves one setting toward its register.
     ///
