@@ -61,7 +61,7 @@ class PortabilityTest {
                 .map(file -> file.getFileName().toString())
                 .as("readers of /proc or /sys, each of which needs a fallback")
                 .containsExactlyInAnyOrder(
-                        "HeldByCluster.java",
+                        "RouterClusterConfig.java",
                         "ProcessIdentity.java",
                         "Screen.java",
                         "TrialJvm.java");

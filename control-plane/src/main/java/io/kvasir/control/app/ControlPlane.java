@@ -99,10 +99,10 @@ public final class ControlPlane implements AutoCloseable {
             MemberAddresses addresses,
             LeaderGate gate,
             Optional<AuditLog> audit,
-            Optional<HeldByCluster> held) {
+            Optional<ControlPlaneClusterConfig> held) {
         /// The configuration with the cluster's current settings.
         ControlPlaneConfig live() {
-            return held.map(HeldByCluster::config).orElse(config);
+            return held.map(ControlPlaneClusterConfig::config).orElse(config);
         }
     }
 
@@ -193,9 +193,15 @@ public final class ControlPlane implements AutoCloseable {
                 addresses,
                 new LeaderGate(log, addresses, Timers.SYSTEM),
                 audit,
-                config.overridable()
-                        .map(it ->
-                                new HeldByCluster(it, stateMachine::state, audit.orElseThrow())));
+                clusterConfig(config, stateMachine, audit));
+    }
+
+    private static Optional<ControlPlaneClusterConfig> clusterConfig(
+            ControlPlaneConfig config, ControlStateMachine stateMachine, Optional<AuditLog> audit) {
+        return config.overridable()
+                .map(own ->
+                        new ControlPlaneClusterConfig(
+                                own, stateMachine::state, audit.orElseThrow()));
     }
 
     private static Optional<AuditLog> audit(ControlPlaneConfig config, MeterRegistry meters) {

@@ -25,7 +25,7 @@ final class NodeRuntime {
     private final PrometheusMeterRegistry registry;
     private final ServerTls tls;
     private final InspectionService inspection;
-    private final Optional<HeldByCluster> held;
+    private final Optional<NodeClusterConfig> held;
 
     /// Blocks while it fetches the settings that the cluster holds.
     NodeRuntime(NodeConfig config, ServerHost host, Closing parts, NodeThreads threads)
@@ -38,7 +38,7 @@ final class NodeRuntime {
         registry = Metrics.registry("node", config.id().value());
         tls = own(startTls(host));
         inspection = newInspection();
-        held = config.overridable().map(local -> HeldByCluster.open(local, tls, parts));
+        held = config.overridable().map(local -> NodeClusterConfig.open(local, tls, parts));
     }
 
     private ServerTls startTls(ServerHost host) {

@@ -149,7 +149,7 @@ public final class Router implements AutoCloseable {
             JobServices jobs,
             Optional<AccessControl> access,
             RoleAccess roles,
-            Optional<HeldByCluster> held) {
+            Optional<RouterClusterConfig> held) {
         Optional<ConfigEditor> editor() {
             return held.map(cluster -> cluster.editor(core, unrestrictedKeys(config).keySet()));
         }
@@ -194,8 +194,9 @@ public final class Router implements AutoCloseable {
                                 local.host(),
                                 registry,
                                 host.memberTls()));
-        var held = local.security().overridable().map(_ -> new HeldByCluster(local, tls, parts));
-        RouterConfig config = held.map(HeldByCluster::config).orElse(local);
+        var held =
+                local.security().overridable().map(_ -> new RouterClusterConfig(local, tls, parts));
+        RouterConfig config = held.map(RouterClusterConfig::config).orElse(local);
         var tracing = Tracing.start(config.tracing(), "router", config.name()).map(parts::add);
         NetworkThreads network = parts.add(NetworkThreads.start());
         RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
@@ -399,7 +400,7 @@ public final class Router implements AutoCloseable {
 
     private static Optional<Principals> principals(
             RouterConfig config,
-            Optional<HeldByCluster> held,
+            Optional<RouterClusterConfig> held,
             InspectionService own,
             PrometheusMeterRegistry registry,
             Closing parts) {
@@ -533,7 +534,7 @@ public final class Router implements AutoCloseable {
 
     /// Reads the users in the copy of a router with `cluster-config`.
     public static Optional<Users> storedUsers(Path mapCache) throws IOException {
-        return HeldByCluster.file(mapCache)
+        return RouterClusterConfig.file(mapCache)
                 .read()
                 .map(copy -> copy.getUsers().getText())
                 .filter(text -> !text.isEmpty())

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /// A control plane's use of the users and settings in its own state.
-final class HeldByCluster implements ConfigService.Holder {
+final class ControlPlaneClusterConfig implements ConfigService.Holder {
     private final Supplier<ClusterState> state;
     private final AuditLog audit;
     private final AppliedSettings<ControlPlaneConfig> settings;
@@ -30,7 +30,7 @@ final class HeldByCluster implements ConfigService.Holder {
     private DocumentState applied = DocumentState.getDefaultInstance();
 
     /// Makes the data directory private, because the log and snapshots will hold secrets.
-    HeldByCluster(Settings own, Supplier<ClusterState> state, AuditLog audit) {
+    ControlPlaneClusterConfig(Settings own, Supplier<ClusterState> state, AuditLog audit) {
         this.state = state;
         this.audit = audit;
         settings = new AppliedSettings<>("control-plane", own, ControlPlaneConfig::from);

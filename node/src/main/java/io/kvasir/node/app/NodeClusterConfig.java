@@ -12,16 +12,16 @@ import io.kvasir.runtime.tls.ServerTls;
 import java.util.function.Consumer;
 
 /// A node's use of the settings that the cluster holds.
-record HeldByCluster(ConfigFollower follower, AppliedSettings<NodeConfig> settings) {
+record NodeClusterConfig(ConfigFollower follower, AppliedSettings<NodeConfig> settings) {
     /// Blocks as [ConfigFollower#open] does.
-    static HeldByCluster open(Settings own, ServerTls tls, Closing parts) {
+    static NodeClusterConfig open(Settings own, ServerTls tls, Closing parts) {
         var settings = new AppliedSettings<>("node", own, NodeConfig::from);
         NodeConfig config = settings.current();
         var leader = parts.add(new ControlPlaneCalls(config.controlPlanes(), tls.credentials()));
         ConfigFile file = new ConfigFile(config.data().resolve("cluster-config"));
         ConfigFollower follower = parts.add(ConfigFollower.open(file, false, leader::repeat));
         var _ = settings.atStart(follower.current().getSettings());
-        return new HeldByCluster(follower, settings);
+        return new NodeClusterConfig(follower, settings);
     }
 
     /// @param node applies the settings that need no restart

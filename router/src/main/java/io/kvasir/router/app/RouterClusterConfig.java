@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A router's use of the users and settings that the cluster holds.
-final class HeldByCluster {
-    private static final Logger LOG = LoggerFactory.getLogger(HeldByCluster.class);
+final class RouterClusterConfig {
+    private static final Logger LOG = LoggerFactory.getLogger(RouterClusterConfig.class);
 
     private final RouterConfig own;
     private final AppliedSettings<RouterConfig> settings;
@@ -53,7 +53,7 @@ final class HeldByCluster {
     private volatile ClusterConfig archivable = ClusterConfig.getDefaultInstance();
 
     /// Blocks as [ConfigFollower#open] does.
-    HeldByCluster(RouterConfig own, ServerTls tls, Closing parts) {
+    RouterClusterConfig(RouterConfig own, ServerTls tls, Closing parts) {
         this.own = own;
         Path mapCache =
                 own.mapCache()
