@@ -46,6 +46,7 @@ class ArchitectureTest {
         "io.kvasir.control.placement..",
         "io.kvasir.control.operation..",
         "io.kvasir.control.observed..",
+        "io.kvasir.control.health..",
         "io.kvasir.routing.transaction",
     };
 
