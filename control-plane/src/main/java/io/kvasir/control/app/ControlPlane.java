@@ -64,7 +64,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,10 +99,10 @@ public final class ControlPlane implements AutoCloseable {
             MemberAddresses addresses,
             LeaderGate gate,
             Optional<AuditLog> audit,
-            Optional<HeldByCluster> held) {
+            Optional<ControlPlaneClusterConfig> held) {
         /// The configuration with the cluster's current settings.
         ControlPlaneConfig live() {
-            return held.map(HeldByCluster::config).orElse(config);
+            return held.map(ControlPlaneClusterConfig::config).orElse(config);
         }
     }
 
@@ -194,9 +193,15 @@ public final class ControlPlane implements AutoCloseable {
                 addresses,
                 new LeaderGate(log, addresses, Timers.SYSTEM),
                 audit,
-                config.overridable()
-                        .map(it ->
-                                new HeldByCluster(it, stateMachine::state, audit.orElseThrow())));
+                clusterConfig(config, stateMachine, audit));
+    }
+
+    private static Optional<ControlPlaneClusterConfig> clusterConfig(
+            ControlPlaneConfig config, ControlStateMachine stateMachine, Optional<AuditLog> audit) {
+        return config.overridable()
+                .map(own ->
+                        new ControlPlaneClusterConfig(
+                                own, stateMachine::state, audit.orElseThrow()));
     }
 
     private static Optional<AuditLog> audit(ControlPlaneConfig config, MeterRegistry meters) {
@@ -276,10 +281,7 @@ public final class ControlPlane implements AutoCloseable {
         Reconciler reconciler = closing.add(core.reconciler);
         Console console = console(parts, reconciler, closing);
         PeersService peersService = peersService(parts, console);
-        Consumer<Roster> polled = roster -> publish(parts, roster, signer.isPresent());
-        VoterChanges membership =
-                new VoterChanges(
-                        parts.log(), parts.client(), peersService, parts.cluster(), polled);
+        VoterChanges membership = voterChanges(parts, peersService, signer.isPresent());
         List<BindableService> services = services(parts, core, peersService, membership);
         services.addAll(machines(parts, core, membership, signer, closing));
         RpcServer rpc =
@@ -333,7 +335,7 @@ public final class ControlPlane implements AutoCloseable {
         InspectionService own = parts.servers().own();
         own.addCheck(parts.tls()::check);
         own.addCheck(parts.routers()::check);
-        SharedSettings.report(own, parts.config());
+        ComparedControlPlaneSettings.report(own, parts.config());
         parts.held().ifPresent(held -> own.addCheck(held::check));
         if (!parts.config().peers().isEmpty()) {
             Peer self = parts.peers().self();
@@ -367,6 +369,24 @@ public final class ControlPlane implements AutoCloseable {
                 parts.servers().own(),
                 parts.config().holdLevel(),
                 parts.peers());
+    }
+
+    private static VoterChanges voterChanges(Parts parts, PeersService own, boolean isManaged) {
+        RivalControlPlanes rivals = new RivalControlPlanes(parts.config().id());
+        parts.servers().recordRivals(rivals::problems);
+        return new VoterChanges(
+                parts.log(),
+                parts.peers(),
+                peer ->
+                        peer.equals(parts.peers().self())
+                                ? Optional.of(own.describe())
+                                : parts.client().identify(peer),
+                parts.cluster(),
+                roster -> {
+                    rivals.record(roster, parts.cluster().isLeading(), parts.cluster().nowNanos());
+                    publish(parts, roster, isManaged);
+                },
+                VoterChanges.Timing.DEFAULT);
     }
 
     private static void publish(Parts parts, Roster roster, boolean isManaged) {

@@ -1,5 +1,4 @@
-/// The latest node reports and the liveness derived from them. Pure: the leader's clock is an
-/// argument, and nothing here survives a leader change.
+/// Judges the health of the cluster. Pure: snapshot in, verdict out.
 @NullMarked
 package io.kvasir.control.health;
 

@@ -1,7 +1,7 @@
 package io.kvasir.control.reconcile;
 
-import io.kvasir.control.health.NodeHealth;
-import io.kvasir.control.health.NodeReport;
+import io.kvasir.control.observed.NodeHealth;
+import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.Level;
@@ -37,8 +37,9 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
         return new LevelUpgrade(snapshot.state().level(), waitsFor);
     }
 
-    /// The command that raises a held level; empty while a server has not reported since the
-    /// request. A server that was just stopped for a rollback would still count as alive.
+    /// Returns the command that raises a held level, or empty until every server has reported after
+    /// the request. Earlier reports are not enough, because a server that was just stopped for a
+    /// rollback would still count as alive.
     ///
     /// @throws RequestFailedException if a server is older or silent
     public static Optional<Command> finalization(

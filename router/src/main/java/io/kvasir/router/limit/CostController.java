@@ -2,23 +2,70 @@ package io.kvasir.router.limit;
 
 import java.util.concurrent.TimeUnit;
 
-/// The feedback controller that sizes the [CostWindows].
+/// The feedback controller that decides how many bytes of large requests, such as scans, the
+/// [CostWindows] let be in flight. Not thread-safe.
 ///
-/// When small requests are slow beside large ones, it first measures both without a window, as a
-/// *reference*. It then shrinks the window until the small ones are fast again, or the large ones
-/// are down to [#SHARE] of their throughput. Not thread-safe.
+/// Large requests fill the queues of the nodes, and a small request waits behind them. Holding
+/// large ones back in the router shortens that wait. Holding back too many wastes capacity, and the
+/// right amount depends on the cluster, so it is found by measuring. The controller is called after
+/// each [Round] of about 0.2 to 2 s. Its [State] changes as follows:
+///
+/// - `UNLIMITED` to `MEASURING`: small requests are slower than normal by a quarter, plus an eighth
+///   of the tolerated delay. A round in which they are not leads back.
+/// - `MEASURING` to `LIMITING`: three further slow rounds have become the *reference*, the
+///   throughput and latencies without a window. The window starts at 80% of the bytes that were in
+///   flight. It shrinks until small requests are nearly as fast as normal, or large ones are down
+///   to 80% of their throughput. It grows if they fall below that, or if many of them could not
+///   wait.
+/// - `LIMITING` to `PROBING`: 24 rounds have passed.
+/// - `PROBING` to `CONFIRMING`, and from there to `UNLIMITED`: throughput exceeds the unlimited one
+///   by a quarter. Otherwise both return to `LIMITING`.
+/// - Any state to `UNLIMITED`: no large requests compete with small ones. The invariants name the
+///   other reasons to lift a window.
+///
+/// Invariants:
+///
+/// - A round of limiting shrinks the window by at most a third, grows it by at most a quarter, and
+///   leaves it at 16 KB or more.
+/// - A window must help. It is lifted after eight rounds in a row in which the latencies of both
+///   sizes were not a fifth below the reference. If it never helped, the slow latency becomes the
+///   normal one for a while, so a slow disk cannot keep scans throttled.
+/// - A window is also lifted when the contention ends, when it is half empty, when throughput has
+///   doubled, or when its reference is five minutes old.
+///
+/// Example: the tolerated delay is 20 ms. Eight scans of 1 MB are in flight, and gets take 24 ms
+/// instead of 1 ms. After four rounds the window starts at 6.4 MB. While the scans keep over 95% of
+/// their throughput, it falls by a third per round, to 4.3, 2.8 and 1.9 MB. It stops falling when
+/// gets take 1.6 ms, which is normal plus 1/32 of the tolerated delay, or when the scans are down
+/// to 80%.
 final class CostController {
+    private enum State {
+        /// No window: small requests are fast, or no large ones compete with them.
+        UNLIMITED,
+        /// No window yet: small requests are slow, and each round is added to the reference.
+        MEASURING,
+        /// The window is resized after each round.
+        LIMITING,
+        /// The window is doubled for one round, to notice that the cluster has gained capacity.
+        PROBING,
+        /// The window stays doubled for a second round, because one success may be noise.
+        CONFIRMING
+    }
+
+    /// The share of their unlimited throughput that large requests keep.
     private static final double SHARE = 0.8;
 
-    /// Above this share of the throughput, the window has only shortened queues so far.
+    /// While large requests keep more than this share of their throughput, the window has only
+    /// shortened queues, and may shrink at the full pace.
     private static final double FULL_SHARE = 0.95;
 
     private static final double SHRINK = 2.0 / 3;
     private static final double GROWTH = 1.25;
     private static final double BYTES_MIN = 16 * 1024;
 
-    /// The fractions of the tolerated delay at which a window starts, and at which it aims. They
-    /// apply to a typical request, and the slowest take many times as long.
+    /// The extra delay of small requests at which a window starts, and the one at which it aims, as
+    /// fractions of the tolerated delay. They are small because they apply to a typical request,
+    /// and the slowest requests take many times as long.
     private static final double START_DELAY = 1.0 / 8;
 
     private static final double TARGET_DELAY = 1.0 / 32;
@@ -27,6 +74,8 @@ final class CostController {
     private static final double SIGNIFICANT = 1.25;
 
     private static final int REFERENCE_ROUNDS = 3;
+
+    /// A window is lifted after this many rounds in a row in which it did not help.
     private static final int TRIAL_ROUNDS = 8;
 
     /// After this many rounds, a *probe* doubles the window for one, to detect new capacity.
@@ -35,7 +84,9 @@ final class CostController {
     /// The weight of one round in the averages.
     private static final double WEIGHT = 1.0 / 4;
 
-    /// Beside large requests the normal latency decays, so a failed trial is eventually repeated.
+    /// While large requests compete without a window, the normal latency decays with this
+    /// half-life. A slow latency that was accepted as normal thus counts as slow again eventually,
+    /// and a window is tried once more.
     private static final double NORMAL_HALF_LIFE_NANOS = 60e9;
 
     private static final long REFERENCE_AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
@@ -43,14 +94,15 @@ final class CostController {
     private static final int WAIT_LATENCIES_MAX = 6;
 
     private final long toleratedNanos;
-    private double window = Double.POSITIVE_INFINITY;
+    private State state = State.UNLIMITED;
+    private double window;
     private double normalNanos;
     private Round reference = new Round();
     private double fullThroughput;
     private double recentThroughput;
     private int roundsSinceProbe;
     private long ageNanos;
-    private int slowRounds;
+    private int referenceRounds;
     private int usefulRounds;
     private int uselessRoundsInARow;
 
@@ -60,7 +112,11 @@ final class CostController {
 
     /// The window in bytes; infinite if there is none.
     double window() {
-        return isProbing() ? 2 * window : window;
+        return switch (state) {
+            case UNLIMITED, MEASURING -> Double.POSITIVE_INFINITY;
+            case LIMITING -> window;
+            case PROBING, CONFIRMING -> 2 * window;
+        };
     }
 
     /// Returns how long a request may wait for the window, given the time until its deadline.
@@ -72,18 +128,21 @@ final class CostController {
 
     void endRound(Round round) {
         if (round.hasSmall() && (!round.isContended() || round.smallNanos() < normalNanos)) {
-            // Large requests that have not ended yet may have slowed this round.
+            // Large requests count only in the round in which they end, so they may have slowed
+            // this one unnoticed. The cap limits how far that raises the normal latency.
             normalNanos += WEIGHT * (Math.min(round.smallNanos(), 2 * targetNanos()) - normalNanos);
         }
         if (!round.isContended()) {
             lift();
-        } else if (Double.isInfinite(window)) {
-            observe(round);
-        } else if (isProbing()) {
-            endProbe(round);
-        } else {
-            resize(round);
-            review(round);
+            return;
+        }
+        switch (state) {
+            case UNLIMITED, MEASURING -> observe(round);
+            case LIMITING -> {
+                resize(round);
+                review(round);
+            }
+            case PROBING, CONFIRMING -> endProbe(round);
         }
     }
 
@@ -97,11 +156,14 @@ final class CostController {
             lift();
             return;
         }
-        // The load may have begun in the middle of the first round.
-        if (++slowRounds > 1) {
-            reference.add(round);
+        if (state == State.UNLIMITED) {
+            // The load may have begun in the middle of this round, so it is no reference.
+            state = State.MEASURING;
+            return;
         }
-        if (slowRounds > REFERENCE_ROUNDS) {
+        reference.add(round);
+        if (++referenceRounds == REFERENCE_ROUNDS) {
+            state = State.LIMITING;
             fullThroughput = reference.throughput();
             recentThroughput = fullThroughput;
             window = SHARE * reference.heldBytes();
@@ -116,24 +178,26 @@ final class CostController {
         window = Math.max(BYTES_MIN, window * Math.min(GROWTH, factor));
         recentThroughput += WEIGHT * (round.throughput() - recentThroughput);
         fullThroughput = Math.max(fullThroughput, recentThroughput);
-        roundsSinceProbe++;
-    }
-
-    private boolean isProbing() {
-        return roundsSinceProbe >= PROBE_PERIOD_ROUNDS;
+        if (++roundsSinceProbe == PROBE_PERIOD_ROUNDS) {
+            state = State.PROBING;
+        }
     }
 
     /// Lifts the window after two probes in a row have clearly beaten the reference.
     private void endProbe(Round round) {
         if (round.throughput() < SIGNIFICANT * fullThroughput) {
             roundsSinceProbe = 0;
-        } else if (roundsSinceProbe++ > PROBE_PERIOD_ROUNDS) {
+            state = State.LIMITING;
+        } else if (state == State.PROBING) {
+            state = State.CONFIRMING;
+        } else {
             lift();
         }
     }
 
-    /// Lifts a window that does not help, is half empty, or whose reference is out of date. One
-    /// that shortens a shared queue speeds up the requests of both sizes.
+    /// Lifts a window that does not help, is half empty, or whose reference is out of date. A
+    /// window helps only if requests of both sizes have become faster, because that is what happens
+    /// when a queue that they share gets shorter.
     private void review(Round round) {
         boolean isUseful =
                 SIGNIFICANT * round.smallNanos() < reference.smallNanos()
@@ -152,11 +216,11 @@ final class CostController {
     }
 
     private void lift() {
-        window = Double.POSITIVE_INFINITY;
+        state = State.UNLIMITED;
         reference = new Round();
         ageNanos = 0;
         roundsSinceProbe = 0;
-        slowRounds = 0;
+        referenceRounds = 0;
         usefulRounds = 0;
         uselessRoundsInARow = 0;
     }
