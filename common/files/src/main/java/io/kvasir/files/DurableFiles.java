@@ -77,6 +77,7 @@ public final class DurableFiles {
 
     /// Writes a file in place and syncs its content, but not its name. This is not atomic.
     public static void write(Path file, ByteBuffer content) throws IOException {
+        DiskProbe.CHANGING.reached(file);
         try (FileChannel channel = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE)) {
             while (content.hasRemaining()) {
                 int bytes = Math.min(content.remaining(), WRITE_BYTES_MAX);
@@ -89,6 +90,7 @@ public final class DurableFiles {
 
     /// Durably renames a file whose content is already durable, replacing the target.
     public static void rename(Path file, Path name) throws IOException {
+        DiskProbe.CHANGING.reached(name);
         Files.move(file, name, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncDirectory(directory(name));
     }
@@ -97,9 +99,11 @@ public final class DurableFiles {
     /// directory.
     public static void syncDirectory(Path directory) throws IOException {
         if (isPosix(directory)) {
+            DiskProbe.SYNCING.reached(directory);
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }
+            DiskProbe.SYNCED.reached(directory);
         }
     }
 

@@ -2,9 +2,9 @@ package io.kvasir.replication.log;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kvasir.files.DiskProbe;
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.Safeguard;
-import io.kvasir.replication.disk.DurableFiles;
-import io.kvasir.replication.probe.DiskProbe;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

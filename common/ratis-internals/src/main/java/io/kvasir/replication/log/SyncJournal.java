@@ -1,6 +1,6 @@
 package io.kvasir.replication.log;
 
-import io.kvasir.replication.disk.DurableFiles;
+import io.kvasir.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

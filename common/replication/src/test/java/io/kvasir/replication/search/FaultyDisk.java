@@ -1,8 +1,8 @@
 package io.kvasir.replication.search;
 
+import io.kvasir.files.DiskProbe;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.replication.LocalDisk;
-import io.kvasir.replication.probe.DiskProbe;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.kvasir.replication.search;
 
+import io.kvasir.files.DiskProbe;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.Leadership;
@@ -10,7 +11,6 @@ import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.SnapshotMembers;
 import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.StateMachine;
-import io.kvasir.replication.probe.DiskProbe;
 import io.kvasir.replication.ratis.Divisions;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.kvasir.replication.search;
 
+import io.kvasir.files.DiskProbe;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.partition.ReplicaId;
@@ -8,7 +9,6 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
-import io.kvasir.replication.probe.DiskProbe;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
 import java.io.IOException;

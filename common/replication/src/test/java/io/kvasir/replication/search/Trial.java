@@ -1,8 +1,8 @@
 package io.kvasir.replication.search;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.kvasir.files.DiskProbe;
 import io.kvasir.replication.GroupId;
-import io.kvasir.replication.probe.DiskProbe;
 import io.kvasir.replication.probe.Probe;
 import io.kvasir.replication.ratis.RatisConfig;
 import java.io.IOException;

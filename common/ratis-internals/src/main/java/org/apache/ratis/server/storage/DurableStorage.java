@@ -2,7 +2,7 @@ package org.apache.ratis.server.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.kvasir.replication.disk.DurableFiles;
+import io.kvasir.files.DurableFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.kvasir.replication.ratis.storage;
 
-import io.kvasir.replication.disk.DurableFiles;
+import io.kvasir.files.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

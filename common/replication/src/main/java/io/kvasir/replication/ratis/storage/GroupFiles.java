@@ -1,12 +1,12 @@
 package io.kvasir.replication.ratis.storage;
 
-import static io.kvasir.replication.disk.DurableFiles.syncDirectory;
+import static io.kvasir.files.DurableFiles.syncDirectory;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.Member;
-import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;

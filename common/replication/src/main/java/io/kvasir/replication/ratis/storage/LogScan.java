@@ -1,9 +1,9 @@
 package io.kvasir.replication.ratis.storage;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
-import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.Invariant;
 import io.kvasir.model.Safeguard;
-import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.probe.Probe;
 import java.io.IOException;

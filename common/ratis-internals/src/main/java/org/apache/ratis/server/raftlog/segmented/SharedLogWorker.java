@@ -1,12 +1,12 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.kvasir.files.DiskProbe;
+import io.kvasir.files.DurableFiles;
 import io.kvasir.model.Invariant;
-import io.kvasir.replication.disk.DurableFiles;
 import io.kvasir.replication.internals.PrivateMember;
 import io.kvasir.replication.log.LogBatch;
 import io.kvasir.replication.log.LogFile;
 import io.kvasir.replication.log.LogWriter;
-import io.kvasir.replication.probe.DiskProbe;
 import io.kvasir.replication.probe.Probe;
 import java.io.File;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.kvasir.replication.probe;
+package io.kvasir.files;
 
 import java.io.IOException;
 import java.nio.file.Path;
