@@ -32,7 +32,7 @@ final class Group {
     private final List<Server> servers;
 
     /// The calls that have not ended, with the replica that owes the result.
-    private final Map<CompletableFuture<?>, Call> calls = new ConcurrentHashMap<>();
+    private final Map<Object, Call> calls = new ConcurrentHashMap<>();
 
     private long lastWrite;
 
@@ -144,10 +144,11 @@ final class Group {
     }
 
     <T> CompletableFuture<T> track(String what, Replica replica, CompletableFuture<T> call) {
-        calls.put(call, new Call(what, replica));
+        Object key = new Object();
+        calls.put(key, new Call(what, replica));
         var _ =
                 call.whenComplete((_, failure) -> {
-                    calls.remove(call);
+                    calls.remove(key);
                     if (failure != null) {
                         journal.violated(id + ": " + what + " has thrown", failure);
                     }

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.FileAppender;
+import com.google.errorprone.annotations.FormatMethod;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,7 @@ final class Journal implements AutoCloseable {
     }
 
     /// Records that a property does not hold. The trial ends soon after the first violation.
+    @FormatMethod
     void require(boolean holds, String format, Object... arguments) {
         if (!holds) {
             violated(format.formatted(arguments));
