@@ -311,6 +311,9 @@ public final class ReplicaPlanner {
         return follower != null
                 && !follower.joining()
                 && follower.silentNanos() <= FOLLOWER_SILENT_NANOS_MAX
+                // The match index is 0 for an empty follower, and until one has answered this
+                // leader.
+                && follower.matchIndex() >= Math.min(1, status.commitIndex())
                 && follower.matchIndex() + behindMax >= status.commitIndex();
     }
 

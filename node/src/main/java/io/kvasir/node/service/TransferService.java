@@ -120,10 +120,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         ReplicaStatus status = leader.status();
         List<String> lagging =
                 status.followers().entrySet().stream()
-                        // The match index is 0 until a follower has answered this leader.
-                        .filter(each ->
-                                each.getValue().matchIndex() < Math.min(1, status.commitIndex())
-                                        || !ReplicaPlanner.isCaughtUp(each.getKey(), status))
+                        .filter(each -> !ReplicaPlanner.isCaughtUp(each.getKey(), status))
                         .map(each -> each.getKey().node().value())
                         .filter(node -> !node.equals(without))
                         .toList();

@@ -18,6 +18,7 @@ import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicaStatus.Role;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,25 @@ class LeadershipReconcilingTest {
     @Test
     void joiningFollowerIsNotCaughtUp() {
         assertThat(plan(new FollowerProgress(COMMIT, 0, /* joining= */ true))).isEmpty();
+    }
+
+    /// A small partition's commit index is within the tolerated lag.
+    @Test
+    void emptyFollowerHasNotCaughtUp() {
+        var followers =
+                new LinkedHashMap<>(
+                        Map.of(OTHER, new FollowerProgress(0, 0, /* joining= */ false)));
+        var status =
+                new ReplicaStatus(
+                        new Leadership(1, Optional.of(SELF), true),
+                        ReplicaStatus.Role.LEADER,
+                        5,
+                        5,
+                        List.of(),
+                        followers,
+                        0);
+
+        assertThat(ReplicaPlanner.isCaughtUp(OTHER, status)).isFalse();
     }
 
     private static FollowerProgress member(long matchIndex, long silentNanos) {
