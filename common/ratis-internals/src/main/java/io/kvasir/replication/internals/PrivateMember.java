@@ -28,6 +28,17 @@ public enum PrivateMember {
     /// The life cycle state, which decides whether the replica votes.
     REPLICA_LIFE("org.apache.ratis.server.impl.RaftServerImpl", "lifeCycle"),
     REPLICA_THREADS("org.apache.ratis.server.impl.RaftServerImpl", "serverExecutor"),
+    /// The handler of snapshot notifications.
+    REPLICA_INSTALLATION(
+            "org.apache.ratis.server.impl.RaftServerImpl", "snapshotInstallationHandler"),
+    /// The position of a snapshot that is installed, but that the log does not continue from yet.
+    INSTALLATION_RESULT(
+            "org.apache.ratis.server.impl.SnapshotInstallationHandler",
+            "installedSnapshotTermIndex"),
+    /// The mark of a running installation, during which appends are rejected.
+    INSTALLATION_INDEX(
+            "org.apache.ratis.server.impl.SnapshotInstallationHandler",
+            "inProgressInstallSnapshotIndex"),
     /// The membership change whose new members are catching up.
     LEADER_STAGING("org.apache.ratis.server.impl.LeaderStateImpl", "stagingState"),
     /// Its only parameter is a reason for the message.

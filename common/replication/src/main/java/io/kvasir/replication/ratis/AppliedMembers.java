@@ -50,6 +50,8 @@ final class AppliedMembers {
 
     private final ConfigurationFile file;
     private final LogEntryProto initial;
+    private final long base;
+    private long openedIndex;
 
     /// Replaced, never changed, so that senders of snapshots do not wait for the disk.
     private volatile NavigableMap<Long, LogEntryProto> history = new TreeMap<>();
@@ -69,7 +71,9 @@ final class AppliedMembers {
             long index, NavigableMap<Long, LogEntryProto> before, boolean installed) {}
 
     /// @param initialMembers empty for a replica that joined later, or has installed a snapshot
-    AppliedMembers(ConfigurationFile file, List<Member> initialMembers) {
+    /// @param base the index up to which the state came from a seed or a snapshot
+    AppliedMembers(ConfigurationFile file, List<Member> initialMembers, long base) {
+        this.base = base;
         this.file = file;
         this.initial =
                 LogEntryProto.newBuilder()
@@ -95,12 +99,27 @@ final class AppliedMembers {
                     }
                 });
         history = stored;
+        openedIndex = index;
         // A crash has ended the installation that such a record was assumed for.
         NavigableMap<Long, LogEntryProto> confirmed = new TreeMap<>(stored);
         confirmed.tailMap(index, false).values().removeIf(entry -> entry.getTerm() == ASSUMED);
         save(confirmed);
         configurations = Configurations.install(replica, at(index), index);
         return configurations;
+    }
+
+    /// Corrects an assumed record from the stored log. Releases up to 0.4.0 ignored a failure to
+    /// write the file, so their log may have a later configuration that the state has passed.
+    synchronized void loaded(LogEntryProto entry) {
+        LogEntryProto known = at(openedIndex);
+        if (known.getTerm() == ASSUMED
+                && entry.getIndex() > Math.max(known.getIndex(), base)
+                && entry.getIndex() <= openedIndex) {
+            NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
+            next.put(entry.getIndex(), entry.toBuilder().setTerm(ASSUMED).build());
+            save(next);
+            use(openedIndex);
+        }
     }
 
     private LogEntryProto at(long index) {
@@ -111,7 +130,8 @@ final class AppliedMembers {
     /// The checksummed membership for a snapshot at this index; empty if it is unknown.
     Bytes encodedAt(long index) {
         LogEntryProto entry = at(index);
-        if (entry.getConfigurationEntry().getPeersCount() == 0) {
+        if (entry.getConfigurationEntry().getPeersCount() == 0
+                || (entry.getIndex() < 0 && index > base)) {
             return Bytes.EMPTY;
         }
         // The seed of a split's child has no entry that names its members.

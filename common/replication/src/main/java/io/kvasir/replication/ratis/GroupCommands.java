@@ -4,7 +4,6 @@ import io.kvasir.model.Safeguard;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
-import io.kvasir.replication.probe.Probe;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
@@ -17,8 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -28,10 +25,8 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.InstalledSnapshots;
 import org.apache.ratis.server.impl.Staging;
-import org.apache.ratis.server.protocol.RaftServerProtocol;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +35,6 @@ import org.slf4j.LoggerFactory;
 /// on the caller's thread.
 final class GroupCommands {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommands.class);
-
-    /// An active leader repeats its snapshot notification within milliseconds.
-    private static final long RESUME_WAIT_NANOS = 3_000_000_000L;
 
     private record Change(
             RaftServer.Division leader,
@@ -207,48 +199,22 @@ final class GroupCommands {
                 () -> reply(() -> context.server().transferLeadershipAsync(leader(null))));
     }
 
-    /// Ratis resumes from an installed snapshot only on the leader's next snapshot notification. A
-    /// new leader with a longer log never sends one, and would get "installing" responses forever.
-    /// After a delay, this method therefore sends the notification locally, on behalf of the known
-    /// leader.
-    void resumeAfterSnapshot(RaftServer.Division division, long installedNanos, long nowNanos) {
-        if (Safeguard.SNAPSHOT_RESUME.isOff()
-                || installedNanos == 0
-                || nowNanos - installedNanos < RESUME_WAIT_NANOS) {
-            return;
+    /// Resumes from a snapshot if the leader's next notification, which normally does that within
+    /// milliseconds, has not come for an election timeout.
+    ///
+    /// @param installedNanos 0 if no snapshot is waiting
+    void resumeAfterSnapshot(RaftServer.Division replica, long installedNanos, long nowNanos) {
+        if (installedNanos != 0
+                && nowNanos - installedNanos > context.config().electionTimeoutMin().toNanos()
+                && !Safeguard.SNAPSHOT_RESUME.isOff()) {
+            once(
+                    resuming,
+                    "resuming after a snapshot",
+                    () -> {
+                        InstalledSnapshots.resume(replica);
+                        return null;
+                    });
         }
-        RaftPeerId leader = division.getInfo().getLeaderId();
-        TermIndex copied = division.getStateMachine().getLastAppliedTermIndex();
-        if (leader == null || leader.equals(self)) {
-            return;
-        }
-        RaftRpcRequestProto header =
-                RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(leader.toByteString())
-                        .setReplyId(self.toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group))
-                        .setCallId(context.callIds().incrementAndGet())
-                        .build();
-        InstallSnapshotRequestProto call =
-                InstallSnapshotRequestProto.newBuilder()
-                        .setServerRequest(header)
-                        .setLeaderTerm(division.getInfo().getCurrentTerm())
-                        .setNotification(
-                                InstallSnapshotRequestProto.NotificationProto.newBuilder()
-                                        .setFirstAvailableTermIndex(
-                                                TermIndex.valueOf(
-                                                                copied.getTerm(),
-                                                                copied.getIndex() + 1)
-                                                        .toProto()))
-                        .build();
-        once(
-                resuming,
-                "resuming after a snapshot",
-                () -> {
-                    Probe.RESUMED_WITHOUT_NOTIFICATION.reached();
-                    ((RaftServerProtocol) division).installSnapshot(call);
-                    return null;
-                });
     }
 
     /// A command. It may throw, because Ratis reports some rejections as exceptions.

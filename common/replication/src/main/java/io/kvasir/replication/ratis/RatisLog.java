@@ -137,7 +137,9 @@ final class RatisLog implements ReplicatedLog {
         this.commands = new GroupCommands(raftGroup, context);
         this.applied =
                 new AppliedMembers(
-                        new ConfigurationFile(context.files().log(group)), initialMembers);
+                        new ConfigurationFile(context.files().log(group)),
+                        initialMembers,
+                        context.files().read(group).map(Entry::base).orElse(0L));
         this.adapter =
                 new StateMachineAdapter(
                         group,
@@ -519,11 +521,15 @@ final class RatisLog implements ReplicatedLog {
                     () -> raiseCommitIndex(opened),
                     inherited,
                     applied.open(opened, adapter.applied()),
+                    applied::loaded,
                     backlog::delay);
             SharedUpdater.install(opened, adapter, context.appliers());
             SharedThreads.runBy(context.responding(), opened);
             Roles.install(
-                    opened, () -> context.promises().await(raftGroup), () -> fitness.isFit(opened));
+                    opened,
+                    () -> context.promises().await(raftGroup),
+                    () -> fitness.isFit(opened),
+                    adapter::isReplacing);
             division = opened;
         }
 

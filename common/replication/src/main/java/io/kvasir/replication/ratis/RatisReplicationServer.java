@@ -29,6 +29,7 @@ import io.kvasir.replication.ratis.transport.LogConnections;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -373,13 +374,28 @@ public final class RatisReplicationServer implements ReplicationServer {
         }
         if (durable > 0 && known == durable && durable == entry.base()) {
             // Nothing has been committed here since a snapshot.
-            last = scan.discardIfReplaced(files.log(group), state, last);
+            last = discardIfReplaced(group, scan, state, last);
         }
         StoredMembers.restore(group, files.log(group), entry, scan, durable, last);
         scan.cutTornEnd();
         RatisLog log = add(group, entry.formedWith(), stateMachine, false);
         formed(group);
         return log;
+    }
+
+    /// @return the log's last index afterwards
+    private long discardIfReplaced(GroupId group, LogScan scan, LogPosition snapshot, long last) {
+        Path log = files.log(group);
+        if (!scan.isReplacedBy(snapshot, log, last)) {
+            return last;
+        }
+        if (last > snapshot.index() && StoredMembers.areOfEarlierRelease(log)) {
+            // That release appended to such a log, so its later entries may be acknowledged.
+            throw new LogCorruptedException(
+                    group, "its log contradicts its snapshot at " + snapshot);
+        }
+        scan.discard(log);
+        return -1;
     }
 
     /// From now on a missing log means that it was lost.

@@ -19,6 +19,7 @@ import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -107,6 +108,9 @@ final class StateMachineAdapter extends BaseStateMachine
 
     private volatile long replacedNanos;
 
+    /// From the start of a snapshot's transfer until it fails or Ratis resumes from it.
+    private volatile boolean replacing;
+
     /// The leader's first entry when an installation began, until it fails or Ratis resumes from
     /// it.
     private volatile @Nullable TermIndex installation;
@@ -175,6 +179,10 @@ final class StateMachineAdapter extends BaseStateMachine
     /// The installation time of a snapshot that Ratis has not resumed from yet; 0 if there is none.
     long replacedNanos() {
         return replaced ? replacedNanos : 0;
+    }
+
+    boolean isReplacing() {
+        return replacing;
     }
 
     void closing() {
@@ -422,6 +430,7 @@ final class StateMachineAdapter extends BaseStateMachine
         gate.lockInterruptibly();
         LogPosition position;
         try {
+            beginReplacing();
             listener.installing();
             // A delayed notification may ask for less than this replica has applied since, and the
             // leader may have applied less too.
@@ -432,12 +441,25 @@ final class StateMachineAdapter extends BaseStateMachine
             flush.replaced(position);
             listener.replaced(position);
         } finally {
+            replacing = replaced;
             gate.unlock();
             requestTurn();
         }
         pending.replaced();
         listener.applied(position);
         return position;
+    }
+
+    /// An installation may have been queued while the replica caught up and was elected.
+    private void beginReplacing() throws IOException {
+        RaftServer.Division own = Objects.requireNonNull(division);
+        // A candidate becomes the leader under this lock.
+        synchronized (own) {
+            if (own.getInfo().isLeader()) {
+                throw new IOException("the replica has become the leader");
+            }
+            replacing = true;
+        }
     }
 
     private LogPosition copy(Member source, LogPosition atLeast) throws IOException {
@@ -486,6 +508,7 @@ final class StateMachineAdapter extends BaseStateMachine
     @Override
     public void reinitialize() {
         replaced = false;
+        replacing = false;
         paused = false;
     }
 

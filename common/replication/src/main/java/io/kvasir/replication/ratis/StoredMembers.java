@@ -93,6 +93,14 @@ public final class StoredMembers {
         file.write(applied.isEmpty() ? List.of() : List.of(applied.getLast()));
     }
 
+    /// Whether a release up to 0.5.0 has saved the members last.
+    static boolean areOfEarlierRelease(Path log) {
+        return new ConfigurationFile(log)
+                .read()
+                .filter(ConfigurationFile.Content::plain)
+                .isPresent();
+    }
+
     /// Empty for a replica that joined later, or has installed a snapshot.
     static List<Member> initial(GroupFiles files, GroupId group) {
         return files.read(group).map(GroupFiles.Entry::formedWith).orElse(List.of());

@@ -1,10 +1,12 @@
 package io.kvasir.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ratis.convert.RatisNames;
@@ -112,6 +114,24 @@ final class EarlierMembersIT {
     }
 
     @Test
+    void takesLaterMembersFromTheLogThanAnEarlierReleaseCouldSave() throws IOException {
+        LogEntryProto start = first.configuration(0, with(X), List.of());
+        first.append(
+                node,
+                LogPosition.NONE,
+                start,
+                first.configuration(1, with(X, Y), List.of()),
+                first.write(2));
+        node.stop();
+        node.state.disk().write(new LogPosition(10, 2), List.of());
+        writePlainFile(start);
+
+        node.restart();
+
+        assertThat(voters()).isEqualTo(with(X, Y));
+    }
+
+    @Test
     void keepsAConfigurationAfterARepeatedEntry() {
         LogEntryProto start = first.configuration(0, with(X), List.of());
         first.append(
@@ -209,6 +229,17 @@ final class EarlierMembersIT {
         install(source, with(source.member()));
 
         assertThat(node.log.lastPosition()).isEqualTo(node.state.position());
+    }
+
+    @Test
+    void reportsSuchALogOfAnEarlierReleaseAsCorrupt() throws IOException {
+        appendLongLog();
+        node.stop();
+        node.state.disk().write(new LogPosition(11, 5), List.of());
+        new GroupFiles(node.directory).update(cluster.group, entry -> entry.with(5, entry.phase()));
+        writePlainFile(first.configuration(0, with(X), List.of()));
+
+        assertThatThrownBy(node::restart).isInstanceOf(LogCorruptedException.class);
     }
 
     @Test

@@ -71,17 +71,33 @@ final class LogInvariantsIT {
     /// A delayed notification asks for an index that the follower has long applied.
     @Test
     void installsNoSnapshotBelowTheAppliedIndex() {
-        try (TestCluster cluster = TestCluster.of(1, root)) {
+        try (TestCluster cluster = TestCluster.of(2, root)) {
             TEXTS.forEach(cluster::write);
-            TestCluster.Node node = cluster.leader();
-            RecordingStateMachine own = node.state;
+            cluster.awaitConverged();
+            TestCluster.Node source = cluster.leader();
+            TestCluster.Node node = cluster.except(source).getFirst();
             StateMachineAdapter adapter = ((RatisLog) node.log).adapter();
-            node.state = new RecordingStateMachine(new RecordingStateMachine.Disk(), _ -> null);
+            source.state = new RecordingStateMachine(new RecordingStateMachine.Disk(), _ -> null);
+
+            assertThatThrownBy(() -> adapter.install(source.member(), LogPosition.NONE))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("is less than");
+
+            assertThat(node.state.texts()).isEqualTo(TEXTS);
+        }
+    }
+
+    /// Its installation was queued while it caught up from the log.
+    @Test
+    void leaderInstallsNoSnapshot() {
+        try (TestCluster cluster = TestCluster.of(1, root)) {
+            TestCluster.Node node = cluster.leader();
+            StateMachineAdapter adapter = ((RatisLog) node.log).adapter();
 
             assertThatThrownBy(() -> adapter.install(node.member(), LogPosition.NONE))
                     .isInstanceOf(IOException.class);
 
-            assertThat(own.texts()).isEqualTo(TEXTS);
+            cluster.write("one");
         }
     }
 

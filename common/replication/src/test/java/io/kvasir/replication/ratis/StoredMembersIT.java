@@ -119,7 +119,16 @@ final class StoredMembersIT {
 
     @Test
     void neverReturnsToTheInitialMembersAfterASnapshot() throws Exception {
-        ((RatisLog) founder.log).adapter().install(founder.member(), LogPosition.NONE);
+        grow();
+        TestCluster.Node other = cluster.except(founder).getFirst();
+        await().atMost(TestCluster.LONG)
+                .until(() ->
+                        other.leads()
+                                || result(founder.log.transferLeadership(other.id))
+                                        instanceof MembershipResult.Done);
+        cluster.write("two");
+
+        ((RatisLog) founder.log).adapter().install(other.member(), LogPosition.NONE);
 
         assertThat(StoredMembers.initial(new GroupFiles(founder.directory), cluster.group))
                 .isEmpty();

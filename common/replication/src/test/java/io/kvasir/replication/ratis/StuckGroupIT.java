@@ -4,10 +4,12 @@ import static io.kvasir.replication.ratis.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.probe.Probe;
+import io.kvasir.replication.ratis.storage.ConfigurationFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +111,23 @@ final class StuckGroupIT {
 
         assertThat(change).isInstanceOf(MembershipResult.NotDone.class);
         cluster.write("two");
+    }
+
+    @Test
+    void replicaLeadsWithASnapshotWhoseSenderDiedBeforeItsNextNotification() {
+        cluster = TestCluster.of(1, root);
+        cluster.write("one");
+        TestCluster.Node source = cluster.leader();
+        TestCluster.Node node = cluster.add("n2", "a");
+        node.create(List.of());
+        var leader = new ScriptedLeader(cluster.group, source.member(), 10);
+        LogEntryProto alone = leader.configuration(1, List.of(node.member()), List.of());
+        source.state.membershipAt = _ -> Bytes.ofOwned(ConfigurationFile.encode(List.of(alone)));
+
+        leader.notify(node, 2, leader.configuration(1, cluster.members(), List.of()));
+
+        await().atMost(TestCluster.LONG).until(node::leads);
+        assertThat(node.state.texts()).containsExactly("one");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.apache.ratis.server.impl;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -47,9 +48,25 @@ final class Candidacy implements ServerInterface {
         // Its vote for itself waits like any other.
         awaitLeases.run();
         synchronized (replica) {
-            if (!ended) {
+            if (ended) {
+                return;
+            }
+            if (Roles.isReplacingState(replica)) {
+                giveUp();
+            } else {
                 plain.changeToLeader();
             }
+        }
+    }
+
+    /// An installation has begun during the election.
+    private void giveUp() {
+        try {
+            var _ =
+                    replica.changeToFollowerAndPersistMetadata(
+                            getCurrentTerm(), false, "a snapshot");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

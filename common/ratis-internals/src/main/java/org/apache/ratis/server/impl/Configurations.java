@@ -119,7 +119,8 @@ public final class Configurations extends ConfigurationManager {
         if (!latest.equals(current)) {
             current = latest;
         }
-        if (latest.getPeer(replica.getId()) instanceof RaftPeer member) {
+        RaftPeer member = latest.getPeer(replica.getId());
+        if (member != null) {
             self = member;
         }
     }
@@ -137,6 +138,7 @@ public final class Configurations extends ConfigurationManager {
     }
 
     @Override
+    @SuppressWarnings("NullAway") // Ratis's own is null too until the replica is a member
     @Nullable RaftPeer getCurrentPeer() {
         return self;
     }

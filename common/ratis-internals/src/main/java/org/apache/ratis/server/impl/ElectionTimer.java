@@ -95,10 +95,10 @@ public final class ElectionTimer extends FollowerState {
         timeoutNanos = replica.getRandomElectionTimeout().toLong(TimeUnit.NANOSECONDS);
     }
 
-    /// Starts an election, with two exceptions. A replica that is being removed starts none: Ratis
-    /// would shut it down for that, although its vote may be needed until the change is committed.
-    /// Neither does a replica whose log is behind its tombstone, because a candidate votes for
-    /// itself.
+    /// Starts an election, with three exceptions. A replica that is being removed starts none:
+    /// Ratis would shut it down for that, although its vote may be needed until the change is
+    /// committed. Neither does a replica whose log is behind its tombstone, because a candidate
+    /// votes for itself. Nor does one that is installing a snapshot, because it could not lead.
     ///
     /// @param last the last leader contact when the timeout was detected
     private void startElection(Timestamp last) {
@@ -108,6 +108,7 @@ public final class ElectionTimer extends FollowerState {
                     && replica.getInfo().isFollower()
                     && replica.getRaftConf().containsInConf(replica.getId())
                     && replica.isRunning()
+                    && !Roles.isReplacingState(replica)
                     && !Tombstones.inherited(replica)
                             .isAheadOf(replica.getState().getLastEntry())) {
                 LOG.info("{}: no leader for {} ms", replica.getMemberId(), last.elapsedTimeMs());

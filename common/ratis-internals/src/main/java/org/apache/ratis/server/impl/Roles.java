@@ -18,11 +18,14 @@ public final class Roles extends RoleInfo {
 
     private final Runnable awaitLeases;
     private final BooleanSupplier fit;
+    private final BooleanSupplier replacing;
 
     private record Candidate(Candidacy candidacy, LeaderElection election) {}
 
-    private Roles(RaftPeerId self, Runnable awaitLeases, BooleanSupplier fit) {
+    private Roles(
+            RaftPeerId self, Runnable awaitLeases, BooleanSupplier fit, BooleanSupplier replacing) {
         super(self);
+        this.replacing = replacing;
         this.awaitLeases = awaitLeases;
         this.fit = fit;
     }
@@ -31,13 +34,24 @@ public final class Roles extends RoleInfo {
     ///
     /// @param awaitLeases blocks until the leases that the replica has granted have ended
     /// @param fit whether the replica could serve as leader now; must not block
+    /// @param replacing whether a snapshot is replacing the state; must not block
     public static void install(
-            RaftServer.Division replica, Runnable awaitLeases, BooleanSupplier fit) {
-        PrivateMember.REPLICA_ROLE.set(replica, new Roles(replica.getId(), awaitLeases, fit));
+            RaftServer.Division replica,
+            Runnable awaitLeases,
+            BooleanSupplier fit,
+            BooleanSupplier replacing) {
+        PrivateMember.REPLICA_ROLE.set(
+                replica, new Roles(replica.getId(), awaitLeases, fit, replacing));
     }
 
     public static boolean isFit(RaftServer.Division replica) {
         return ((Roles) ((RaftServerImpl) replica).getRole()).fit.getAsBoolean();
+    }
+
+    /// Whether a snapshot is replacing the state. The replica must not lead until its log continues
+    /// from that, because it would append at an index that the snapshot already covers.
+    static boolean isReplacingState(RaftServerImpl replica) {
+        return ((Roles) replica.getRole()).replacing.getAsBoolean();
     }
 
     /// Makes a leader's own thread step down. That needs neither the disk nor a virtual thread,

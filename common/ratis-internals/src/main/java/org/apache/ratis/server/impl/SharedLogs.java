@@ -5,6 +5,8 @@ import io.kvasir.replication.log.LogWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
@@ -26,6 +28,7 @@ public final class SharedLogs {
     ///
     /// @param flushed runs whenever the flush index advances; must not block
     /// @param tombstone left by earlier replicas of the group on this disk
+    /// @param loaded receives each configuration in the stored log, in order
     /// @throws IllegalStateException if the log is already open
     public static void writeBy(
             LogWriter writer,
@@ -33,6 +36,7 @@ public final class SharedLogs {
             Runnable flushed,
             Tombstone tombstone,
             Configurations configurations,
+            Consumer<LogEntryProto> loaded,
             Backpressure backpressure)
             throws IOException {
         RaftServerImpl server = (RaftServerImpl) replica;
@@ -49,7 +53,14 @@ public final class SharedLogs {
         PrivateMember.REPLICA_LOG.set(
                 server.getState(),
                 MemoizedSupplier.valueOf(() ->
-                        open(server, writer, flushed, tombstone, configurations, backpressure)));
+                        open(
+                                server,
+                                writer,
+                                flushed,
+                                tombstone,
+                                configurations,
+                                loaded,
+                                backpressure)));
     }
 
     private static RaftLog open(
@@ -58,6 +69,7 @@ public final class SharedLogs {
             Runnable flushed,
             Tombstone tombstone,
             Configurations configurations,
+            Consumer<LogEntryProto> loaded,
             Backpressure backpressure) {
         SegmentedRaftLog segments =
                 SegmentedRaftLog.newBuilder()
@@ -78,6 +90,7 @@ public final class SharedLogs {
                     log.getSnapshotIndex(),
                     entry -> {
                         if (entry.hasConfigurationEntry()) {
+                            loaded.accept(entry);
                             configurations.appended(List.of(entry), entry.getIndex() + 1);
                         }
                     });

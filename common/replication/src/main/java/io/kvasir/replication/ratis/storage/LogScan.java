@@ -107,19 +107,19 @@ public final class LogScan {
                 .toList();
     }
 
-    /// Deletes a log that a snapshot has replaced: one that ends before the snapshot, or has
-    /// another entry at its index. A crash has then come between the installation and its cleanup.
+    /// Whether the log ends before a snapshot, or has another entry at its index. A crash has then
+    /// come between the installation and its cleanup.
     ///
     /// @param last the log's last index
-    /// @return the log's last index afterwards
-    public long discardIfReplaced(Path logDirectory, LogPosition snapshot, long last) {
-        List<Segment> segments = segments(logDirectory.resolve("current"));
-        if (last >= snapshot.index() && !contradicts(segments, snapshot)) {
-            return last;
-        }
-        // The newest first, so that the rest of an interrupted deletion is recognized too.
-        segments.reversed().forEach(this::delete);
-        return -1;
+    public boolean isReplacedBy(LogPosition snapshot, Path logDirectory, long last) {
+        return last < snapshot.index()
+                || contradicts(segments(logDirectory.resolve("current")), snapshot);
+    }
+
+    /// Deletes all segments, the newest first, so that an interrupted deletion leaves a log that
+    /// [#isReplacedBy] still recognizes.
+    public void discard(Path logDirectory) {
+        segments(logDirectory.resolve("current")).reversed().forEach(this::delete);
     }
 
     private boolean contradicts(List<Segment> segments, LogPosition snapshot) {

@@ -158,7 +158,9 @@ public final class SharedLog implements RaftLog {
     public CompletableFuture<Long> onSnapshotInstalled(long index) {
         try (AutoCloseableLock _ = log.writeLock()) {
             TermIndex own = log.getTermIndex(index);
-            if (own != null && !own.equals(server.getStateMachine().getLastAppliedTermIndex())) {
+            TermIndex state = server.getStateMachine().getLastAppliedTermIndex();
+            // A later state has applied the log's next entry, so the log agrees with the snapshot.
+            if (own != null && state.getIndex() == index && state.getTerm() != own.getTerm()) {
                 Probe.SNAPSHOT_CONTRADICTS_LOG.reached();
                 worker.discard(() -> log.truncate(log.getStartIndex()));
                 configurations.truncated(index);
