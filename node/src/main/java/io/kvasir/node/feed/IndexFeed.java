@@ -18,6 +18,7 @@ import io.kvasir.node.partition.format.KeyRanges;
 import io.kvasir.node.partition.index.FeedRound;
 import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.node.partition.index.IndexFeeds;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
@@ -38,12 +39,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The feed from one table partition to one global index, run in turns. A turn delivers the next
 /// changes or backfills items that predate the index. A failed turn is retried from the end of the
 /// previous one, with the items' current values. A slow or unresponsive index partition gets
 /// separate turns, in parallel with the rest.
 final class IndexFeed {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexFeed.class);
+
     /// The checkpoint interval. A checkpoint costs a log entry; a new leader repeats the work since
     /// the last one.
     private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -189,6 +194,13 @@ final class IndexFeed {
         }
         Session open = session;
         if (open == null || !open.epoch.equals(state.epoch()) || open.term != term) {
+            if (fed.get()
+                    .rules()
+                    .feed(index)
+                    .filter(stored -> stored.isAheadOf(state.hybridTime()))
+                    .isPresent()) {
+                return rewind();
+            }
             // A session costs a log entry, so an idle index gets none.
             if (isCaughtUp(state, fed.get().rules())) {
                 endSession();
@@ -229,21 +241,29 @@ final class IndexFeed {
     /// Whether the stored checkpoint covers all items and changes.
     private boolean isCaughtUp(PartitionState state, TableRules rules) {
         FeedProgress stored = rules.feed(index).orElse(null);
-        if (stored == null || stored.backfillFrom().isPresent()) {
-            return false;
-        }
-        boolean[] any = {false};
-        replica.store()
-                .scan(
-                        ChangeRecord.ofTable(table, stored.changes()),
-                        Direction.FORWARD,
-                        Tier.DISK,
-                        (_, _) -> {
-                            any[0] = true;
-                            return false;
-                        });
-        // Changes that a split moved away may already be gone from the store.
-        return !any[0] && replica.state().epoch().equals(state.epoch());
+        return stored != null
+                && stored.backfillFrom().isEmpty()
+                && !stored.changes().isEmpty()
+                && changeLog(state).firstVersion(stored.changes()).isEmpty()
+                // Changes that a split moved away may already be gone from the store.
+                && replica.state().epoch().equals(state.epoch());
+    }
+
+    private ChangeLogReader changeLog(PartitionState state) {
+        return new ChangeLogReader(replica.store(), table, state.hybridTime());
+    }
+
+    /// Replaces a stored position that is ahead of the partition, and may have skipped changes.
+    private CompletableFuture<Next> rewind() {
+        LOG.warn(
+                "partition {}: an earlier release moved the feed of index keyspace {} ahead of the"
+                        + " table's writes. The retained changes are sent again; run `kvasir index"
+                        + " check --repair` for older ones",
+                replica.partition(),
+                index);
+        return replica.proposer()
+                .submit((state, _, view) -> IndexFeeds.rewind(state, table, view))
+                .thenApply(done -> done ? Next.RETRY : Next.BACK_OFF);
     }
 
     /// The index with the rules of its table.
@@ -383,6 +403,9 @@ final class IndexFeed {
         /// Whether any change is pending for an index, rather than only for a stream.
         private boolean isBehind;
 
+        /// Whether the round filled up before the end of the change log.
+        private boolean isCutShort;
+
         /// All changes up to this version are in this round or an earlier one.
         private long coveredVersion;
 
@@ -398,30 +421,32 @@ final class IndexFeed {
 
         /// @param backfills whether a backfill is in progress
         CompletableFuture<Next> changes(boolean backfills) {
-            replica.store()
-                    .scan(
-                            ChangeRecord.ofTable(table, progress.changes()),
-                            Direction.FORWARD,
-                            Tier.DISK,
-                            this::change);
+            changeLog(state).scan(progress.changes(), Tier.DISK, this::change);
             Bytes end = last;
             coveredVersion =
-                    end == null || hasCapacity()
-                            ? state.hybridTime()
-                            : ChangeRecord.version(end) - 1;
+                    end != null && isCutShort ? ChangeRecord.version(end) - 1 : state.hybridTime();
             if (!isBehind) {
                 setBehindSince(0);
             }
-            if (end == null) {
+            FeedProgress advanced = progress.withChanges(nextPosition());
+            if (end == null && !progress.changes().isEmpty()) {
                 advanceWatermark(progress);
-                return backfills ? backfill() : CompletableFuture.completedFuture(caughtUp());
+                return backfills
+                        ? backfill(part == null ? progress : advanced)
+                        : CompletableFuture.completedFuture(caughtUp(advanced));
             }
-            FeedProgress advanced =
-                    new FeedProgress(
-                            index, ChangeRecord.position(end).successor(), progress.backfillFrom());
             return lagMs > 0 && isBehind
-                    ? deliverLate(advanced, ChangeRecord.version(end))
+                    ? deliverLate(advanced, ChangeRecord.version(Objects.requireNonNull(end)))
                     : deliver(advanced);
+        }
+
+        /// A turn that has read the whole log moves on to the partition's version. Other replicas
+        /// can then delete delivered records that this one has deleted already.
+        private Bytes nextPosition() {
+            Bytes read =
+                    last == null ? progress.changes() : ChangeRecord.position(last).successor();
+            Bytes present = ChangeRecord.position(state.hybridTime());
+            return isCutShort || read.compareTo(present) > 0 ? read : present;
         }
 
         /// Holds the round back until its newest change is `lagMs` old, so that a backlog of older
@@ -435,18 +460,22 @@ final class IndexFeed {
         }
 
         private boolean change(Bytes key, Bytes value) {
-            ChangeRecord record = ChangeRecord.decode(key, value);
-            if (!isBehind && !record.indexChanges().isEmpty()) {
-                isBehind = true;
-                setBehindSince(HybridTime.millis(record.version()));
+            if (!hasCapacity()) {
+                isCutShort = true;
+                return false;
             }
             last = key;
+            records++;
             // Other records belong to partitions split from this one, or to be merged into it.
-            if (state.range().contains(record.globalKey())) {
+            if (ChangeRecord.isOf(state.range(), key)) {
+                ChangeRecord record = ChangeRecord.decode(key, value);
+                if (!isBehind && !record.indexChanges().isEmpty()) {
+                    isBehind = true;
+                    setBehindSince(HybridTime.millis(record.version()));
+                }
                 round.add(record);
             }
-            records++;
-            return hasCapacity();
+            return true;
         }
 
         private boolean hasCapacity() {
@@ -454,6 +483,10 @@ final class IndexFeed {
         }
 
         CompletableFuture<Next> backfill() {
+            return backfill(progress);
+        }
+
+        private CompletableFuture<Next> backfill(FeedProgress from) {
             if (part == null) {
                 roundBegunNanos = nanoTime.getAsLong();
             }
@@ -479,7 +512,7 @@ final class IndexFeed {
                     round.isFullForBackfill()
                             ? Optional.of(Space.inner(Objects.requireNonNull(last)).successor())
                             : Optional.empty();
-            return deliver(new FeedProgress(index, progress.changes(), next));
+            return deliver(new FeedProgress(index, from.changes(), next));
         }
 
         private void setBehindSince(long sinceMs) {
@@ -490,9 +523,9 @@ final class IndexFeed {
             }
         }
 
-        private Next caughtUp() {
+        private Next caughtUp(FeedProgress advanced) {
             if (part != null) {
-                slow.onSuccess(part, progress, false);
+                slow.onSuccess(part, advanced, false);
             }
             return Next.IDLE;
         }

@@ -4,6 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.format.KeyRanges;
+import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.proto.ItemCodec;
 import java.util.Comparator;
 import java.util.Optional;
@@ -18,22 +19,36 @@ import java.util.stream.Stream;
 ///   `ChangeRecord.position`
 /// @param backfillFrom the global key at which the backfill resumes; empty if it is complete
 public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> backfillFrom) {
-    /// Returns the progress of a new index.
-    public static FeedProgress none(KeyspaceId index) {
-        return new FeedProgress(index, Bytes.EMPTY, Optional.of(Bytes.EMPTY));
+    /// Returns the progress of an index that a partition learns of at a version. Older change
+    /// records do not concern it, and some replicas may have deleted them already.
+    public static FeedProgress ofNewIndex(KeyspaceId index, long version) {
+        return new FeedProgress(index, ChangeRecord.position(version), Optional.of(Bytes.EMPTY));
     }
 
-    /// Returns the progress of a merged partition. Updates that only one side has applied are sent
-    /// again.
+    /// Returns a progress that both sides of a merge have reached.
     ///
     /// @param from the first key of the right partition
     public static FeedProgress merged(FeedProgress left, FeedProgress right, Bytes from) {
         Optional<Bytes> rightFrom =
                 right.backfillFrom.map(next -> next.compareTo(from) < 0 ? from : next);
         return new FeedProgress(
-                left.index,
-                left.changes.compareTo(right.changes) < 0 ? left.changes : right.changes,
-                left.backfillFrom.or(() -> rightFrom));
+                left.index, left.least(right).changes, left.backfillFrom.or(() -> rightFrom));
+    }
+
+    public FeedProgress withChanges(Bytes position) {
+        return new FeedProgress(index, position, backfillFrom);
+    }
+
+    /// Whether the position lies beyond a partition's version, so that its next writes would be
+    /// skipped. Releases up to 0.5.0 stored such positions during merges.
+    public boolean isAheadOf(long version) {
+        return changes.compareTo(ChangeRecord.position(version + 1)) >= 0;
+    }
+
+    /// Returns this progress, or the start of the change log if it [#isAheadOf] the version: it is
+    /// then unknown which changes were skipped.
+    public FeedProgress rewoundIfAheadOf(long version) {
+        return isAheadOf(version) ? withChanges(Bytes.EMPTY) : this;
     }
 
     /// Returns the progress of the whole index when part of it is at this progress and the rest at

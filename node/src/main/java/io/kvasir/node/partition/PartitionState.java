@@ -13,6 +13,9 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.replication.LogPosition;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
@@ -442,15 +445,27 @@ public record PartitionState(
             return initial(descriptor.partition(), descriptor.epoch(), descriptor.range());
         }
         ByteReader at = reader(APPLIED, applied);
-        LogPosition position = new LogPosition(at.varint(), at.varint());
         return new PartitionState(
                 descriptor,
-                new LogProgress(position, at.varint(), at.varint(), at.varint()),
+                readProgress(at),
                 at.varint(),
                 LastDeletes.ofAll(at.varint()),
                 KnownTables.load(get, keys, descriptor.range().start()),
                 Collections.unmodifiableSequencedMap(splits),
                 Optional.ofNullable(get.apply(MERGE)).map(Merging::decode));
+    }
+
+    /// Reads the partition's version from its store, which is written before the state is
+    /// published. Blocks on disk I/O.
+    public static long storedVersion(StoreReader store) {
+        return store.get(APPLIED, Tier.DISK) instanceof Lookup.Found(Bytes applied)
+                ? readProgress(reader(APPLIED, applied)).hybridTime()
+                : 0;
+    }
+
+    private static LogProgress readProgress(ByteReader at) {
+        LogPosition position = new LogPosition(at.varint(), at.varint());
+        return new LogProgress(position, at.varint(), at.varint(), at.varint());
     }
 
     /// Decodes the applied position from a store's first record; returns null for any other record.

@@ -2,11 +2,16 @@ package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.partition.Merging.Receiving;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.bulk.Cuts;
+import io.kvasir.node.partition.format.KeyRanges;
+import io.kvasir.node.partition.index.IndexFeeds;
+import io.kvasir.node.partition.index.UndeliveredChanges;
 import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.proposer.SystemCommand;
@@ -22,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /// 2. It replicates a snapshot of the neighbour, which still serves, through its own log. The
 ///    records lie outside its range, so they are invisible.
 /// 3. The neighbour's leader seals the neighbour, and later changes are replicated the same way.
-/// 4. One entry extends the range.
+/// 4. It finds the first change that each global index lacks from either side.
+/// 5. One entry extends the range.
 ///
 /// After an interrupted attempt, the next leader resumes from the stored records. Blocking.
 public final class MergeWork {
@@ -171,14 +178,20 @@ public final class MergeWork {
         boolean run() throws IOException {
             long begunNanos = System.nanoTime();
             requireFewNotes();
+            // Before this attempt raises the version, which would hide a position that is ahead.
+            for (KeyspaceId table : KeyRanges.sharedTables(left.state().range())) {
+                log((state, _, view) -> IndexFeeds.rewind(state, table, view));
+            }
             log((state, nowMs, view) ->
                     Merges.begin(
                             state, task.epoch(), task.right().id(), task.right().range(), number));
             requireMergedIn();
             steps.reached(Step.BEGUN, left.partition());
-            PartitionState right = pull();
+            MergedRecords.Copy right = pull();
             steps.reached(Step.ABSORBED, left.partition());
-            log(SystemCommand.exclusive(new Finish(number, records, right)));
+            log(
+                    SystemCommand.exclusive(
+                            new Finish(number, records, right.state(), resumeAt(right))));
             if (!left.state().range().contains(task.right().range())) {
                 throw new MergeInterruptedException("its last entry took no effect");
             }
@@ -211,8 +224,22 @@ public final class MergeWork {
             }
         }
 
-        /// @return the neighbour's sealed state
-        private PartitionState pull() throws IOException {
+        /// Returns where the indexes of the table that both partitions hold resume. The version is
+        /// first raised above all copied records, so that an index can resume after them.
+        private Map<KeyspaceId, Bytes> resumeAt(MergedRecords.Copy right) {
+            Bytes boundary = task.right().range().start();
+            if (!right.undelivered().hasIndexes()
+                    && !new UndeliveredChanges(left.state(), boundary).hasIndexes()) {
+                return Map.of();
+            }
+            log(SystemCommand.exclusive(new RaiseVersion(right.state().hybridTime())));
+            UndeliveredChanges own = new UndeliveredChanges(left.state(), boundary);
+            own.addAll(left.store());
+            return UndeliveredChanges.resumePositions(own, right.undelivered());
+        }
+
+        /// @return the neighbour's sealed snapshot
+        private MergedRecords.Copy pull() throws IOException {
             MergedRecords merged =
                     new MergedRecords(task.right().range(), seal(), left.store(), this::mergeIn);
             MergedRecords.Copy copy = take(merged, /* ahead= */ true);
@@ -229,7 +256,7 @@ public final class MergeWork {
                     || !right.range().equals(task.right().range())) {
                 throw new IOException("unexpected neighbour snapshot: " + right);
             }
-            return right;
+            return copy;
         }
 
         /// Otherwise the neighbour would be sealed for a last entry that is too large for the log.
@@ -333,12 +360,21 @@ public final class MergeWork {
         }
     }
 
-    private record Finish(long attempt, long records, PartitionState right)
+    private record RaiseVersion(long hybridTimeMin) implements SystemCommand {
+        @Override
+        public List<Mutation> evaluate(
+                PartitionState state, long nowMs, Function<Bytes, @Nullable Bytes> view) {
+            return Cuts.ENTRY;
+        }
+    }
+
+    private record Finish(
+            long attempt, long records, PartitionState right, Map<KeyspaceId, Bytes> resumeAt)
             implements SystemCommand {
         @Override
         public List<Mutation> evaluate(
                 PartitionState state, long nowMs, Function<Bytes, @Nullable Bytes> view) {
-            return Merges.finish(state, attempt, records, right);
+            return Merges.finish(state, attempt, records, right, resumeAt);
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.Merging;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.index.UndeliveredChanges;
 import io.kvasir.node.partition.split.Merges;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
@@ -30,6 +31,7 @@ public final class MergedRecords {
     /// The limit for a batch of several records. The largest record fills nearly a whole entry.
     static final int PIECE_BYTES_MAX = 256 << 10;
 
+    private final Bytes boundary;
     private final Merging.Sealed seal;
     private final Predicate<Bytes> merged;
     private final List<KeyRange> compared;
@@ -44,6 +46,7 @@ public final class MergedRecords {
     /// @param pieces receives the batches; one snapshot's must be in `own` before the next begins
     public MergedRecords(
             KeyRange range, Merging.Sealed seal, StoreReader own, Consumer<List<Mutation>> pieces) {
+        this.boundary = range.start();
         this.seal = seal;
         this.merged = Merges.merged(range);
         this.compared = Merges.copiedAhead(range);
@@ -62,12 +65,16 @@ public final class MergedRecords {
         private boolean isSealed;
         private List<Mutation> piece = new ArrayList<>();
         private int bytes;
+        private @Nullable UndeliveredChanges undelivered;
 
         private Copy() {}
 
         @Override
         public void put(Bytes key, Bytes value) {
             Mutation.Put record = new Mutation.Put(key, value);
+            if (isSealed && Space.CHANGE.holds(key)) {
+                undelivered().add(key, value);
+            }
             if (Merges.isOfPartition(key)) {
                 meta.put(key, value);
                 isSealed |= record.equals(seal.mutation());
@@ -136,6 +143,15 @@ public final class MergedRecords {
         /// The state of the snapshot's partition.
         public PartitionState state() {
             return Merges.state(meta);
+        }
+
+        /// The changes in a sealed snapshot that indexes have yet to receive. The feeds' positions
+        /// are known before the first change record, because metadata comes first.
+        UndeliveredChanges undelivered() {
+            if (undelivered == null) {
+                undelivered = new UndeliveredChanges(state(), boundary);
+            }
+            return undelivered;
         }
 
         /// Whether the snapshot was sealed for this merge, and is therefore merged in full.

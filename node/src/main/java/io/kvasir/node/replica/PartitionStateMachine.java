@@ -239,7 +239,7 @@ final class PartitionStateMachine implements StateMachine {
 
     /// Deletes fully consumed change records. Whole files are dropped immediately, because new
     /// changes sort after the range and compaction would not reach it soon. Records that reappear
-    /// after a crash are deleted again; at worst, an index receives them twice after a merge.
+    /// after a crash lie before the positions of their consumers, and are deleted again.
     ///
     /// @return false, deleting nothing, if any record in the range is still needed
     boolean removeDelivered(KeyspaceId table, KeyRange range) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An encoder of a point-in-time snapshot of a replica's store as a stream of chunks. It verifies
 /// every record, so corruption does not spread. Leftovers that each replica deletes independently
-/// are omitted.
+/// are omitted, so equal replicas produce equal snapshots once their indexes have caught up.
 public final class ReplicaExport {
     static final int CHUNK_BYTES_MAX = 1 << 20;
     private static final int CHUNK_RECORDS_MAX = 4096;

@@ -7,10 +7,10 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.bulk.LogTrims;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.store.Space;
-import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.runtime.time.DueQueue;
@@ -54,7 +54,7 @@ final class RetentionTrims {
                 horizon <= streams.trimmed()
                         ? 0
                         : trimPoint(
-                                leader.store(), seen.range(), table, streams.trimmed(), horizon);
+                                changes(leader, table), seen.range(), streams.trimmed(), horizon);
         if (bound != 0 || streams.closings().anyMatch(closed -> closed < horizon)) {
             var _ =
                     leader.proposer()
@@ -92,8 +92,11 @@ final class RetentionTrims {
 
     /// The lowest version of a change that is not below `from`.
     private static Optional<Long> firstChange(Replica leader, KeyspaceId table, long from) {
-        KeyRange rest = ChangeRecord.ofTable(table, ChangeRecord.position(from, Bytes.EMPTY));
-        return StoreKeys.first(leader.store(), rest).map(ChangeRecord::version);
+        return changes(leader, table).firstVersion(ChangeRecord.position(from));
+    }
+
+    private static ChangeLogReader changes(Replica leader, KeyspaceId table) {
+        return new ChangeLogReader(leader.store(), table, leader.state().hybridTime());
     }
 
     /// The version below which changes are removed; 0: there is nothing to remove.
@@ -104,29 +107,22 @@ final class RetentionTrims {
     ///
     /// @param owned the partition's keys
     /// @param from the previous trim point
-    static long trimPoint(
-            StoreReader store, KeyRange owned, KeyspaceId table, long from, long horizon) {
+    static long trimPoint(ChangeLogReader log, KeyRange owned, long from, long horizon) {
+        Bytes start = ChangeRecord.position(from);
         long[] kept = {horizon};
         int[] passed = {0};
-        store.scan(
-                new KeyRange(start(table, from), start(table, horizon)),
-                Direction.BACKWARD,
-                Tier.DISK,
-                (key, _) -> {
-                    boolean isOwn = owned.contains(ChangeRecord.globalKey(key));
-                    if (isOwn) {
-                        kept[0] = ChangeRecord.version(key);
-                    }
-                    return !isOwn && ++passed[0] < PASSED_MAX;
-                });
-        return from >= kept[0]
-                ? 0
-                : StoreKeys.last(store, new KeyRange(start(table, from), start(table, kept[0])))
-                        .map(key -> ChangeRecord.version(key) + 1)
-                        .orElse(0L);
-    }
-
-    private static Bytes start(KeyspaceId table, long version) {
-        return ChangeRecord.ofTable(table, ChangeRecord.position(version, Bytes.EMPTY)).start();
+        log.upTo(horizon - 1)
+                .scan(
+                        start,
+                        Direction.BACKWARD,
+                        Tier.DISK,
+                        (key, _) -> {
+                            boolean isOwn = owned.contains(ChangeRecord.globalKey(key));
+                            if (isOwn) {
+                                kept[0] = ChangeRecord.version(key);
+                            }
+                            return !isOwn && ++passed[0] < PASSED_MAX;
+                        });
+        return log.upTo(kept[0] - 1).lastVersion(start).map(version -> version + 1).orElse(0L);
     }
 }

@@ -3,11 +3,11 @@ package io.kvasir.node.service;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.partition.stream.StreamedChange;
 import io.kvasir.node.store.StoreReader;
-import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ItemCodec;
@@ -16,7 +16,6 @@ import io.kvasir.proto.internal.v1.ChangeKind;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.proto.internal.v1.ReadChangesResponse;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// A page of a shard's changes, limited to the keys that a partition holds. The change log is
 /// ordered by table version, so a bounded number of other shards' changes is skipped.
@@ -57,15 +56,15 @@ final class ShardPage {
         return requested <= 0 ? max : Math.min(max, requested);
     }
 
-    /// @param complete the version up to which all changes are in the store
+    /// @param complete the partition's version, up to which all changes are in the store
     /// @return empty if the tier is insufficient
     Optional<ReadChangesResponse.Builder> read(StoreReader store, Tier tier, long complete) {
-        KeyRange range = range();
-        if (range != null) {
-            ScanEnd end = store.scan(range, Direction.FORWARD, tier, this::visit);
-            if (end == ScanEnd.NOT_CACHED || (isBrief && isCutShort)) {
-                return Optional.empty();
-            }
+        ScanEnd end =
+                new ChangeLogReader(store, new KeyspaceId(request.getKeyspace()), complete)
+                        .upTo(shard.isOpen() ? complete : shard.closed())
+                        .scan(start(), tier, this::visit);
+        if (end == ScanEnd.NOT_CACHED || (isBrief && isCutShort)) {
+            return Optional.empty();
         }
         if (!response.getMore()) {
             response.setCompleteTo(isCutShort ? last : complete);
@@ -73,27 +72,14 @@ final class ShardPage {
         return Optional.of(response);
     }
 
-    /// The store range to scan; null if it is empty.
-    private @Nullable KeyRange range() {
-        KeyspaceId table = new KeyspaceId(request.getKeyspace());
+    /// The position of the page's first change record.
+    private Bytes start() {
         Bytes after = ItemCodec.fromWire(request.getAfterKey());
         long first = Math.max(trimmed, shard.opened() + 1);
-        Bytes from =
-                first > request.getFrom()
-                        ? ChangeRecord.position(first, Bytes.EMPTY)
-                        : ChangeRecord.position(
-                                request.getFrom(), after.isEmpty() ? after : after.successor());
-        KeyRange rest = ChangeRecord.ofTable(table, from);
-        return shard.isOpen()
-                ? rest
-                : rest.intersection(
-                        new KeyRange(
-                                Bytes.EMPTY,
-                                ChangeRecord.ofTable(
-                                                table,
-                                                ChangeRecord.position(
-                                                        shard.closed() + 1, Bytes.EMPTY))
-                                        .start()));
+        return first > request.getFrom()
+                ? ChangeRecord.position(first)
+                : ChangeRecord.position(
+                        request.getFrom(), after.isEmpty() ? after : after.successor());
     }
 
     private boolean visit(Bytes key, Bytes value) {

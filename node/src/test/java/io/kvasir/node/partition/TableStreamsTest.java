@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
@@ -104,7 +105,7 @@ class TableStreamsTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        exclusive(left, state -> Merges.finish(state, 1, records.size(), right.state));
+        exclusive(left, state -> Merges.finish(state, 1, records.size(), right.state, Map.of()));
         assertThat(left.state.range().contains(range)).isTrue();
     }
 

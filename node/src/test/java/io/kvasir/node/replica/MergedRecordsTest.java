@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.Merging.Sealed;
+import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
@@ -72,7 +73,8 @@ class MergedRecordsTest {
 
         Mutation[] since = {gone(100), item(102, "other"), item(103, "new"), gone(109), change(2)};
         right.write(since);
-        right.write(SEAL.mutation());
+        PartitionState neighbour = PartitionState.initial(new PartitionId(2), Epoch.FIRST, RIGHT);
+        right.write(neighbour.descriptorMutation(), SEAL.mutation());
         assertThat(copy().isSealed()).isTrue();
         assertThat(logged).contains(since).contains(lock).hasSize(since.length + 1);
     }

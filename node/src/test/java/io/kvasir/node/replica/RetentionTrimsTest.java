@@ -6,6 +6,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.StoreReader;
 import java.util.List;
@@ -22,6 +23,8 @@ class RetentionTrimsTest {
     private static final long HORIZON = 100;
 
     private final TreeSet<Bytes> keys = new TreeSet<>();
+
+    private long version = 200;
 
     private final class Store implements StoreReader {
         @Override
@@ -48,13 +51,23 @@ class RetentionTrimsTest {
 
     private long trimPoint(long previous) {
         return RetentionTrims.trimPoint(
-                new Store(), KeyRange.ofPrefix(OWN), TABLE, previous, HORIZON);
+                new ChangeLogReader(new Store(), TABLE, version),
+                KeyRange.ofPrefix(OWN),
+                previous,
+                HORIZON);
     }
 
     @Test
     void keepsTheLastExpiredChangeAndLiesJustAboveTheNewestRemovedOne() {
         changes(OWN, 10, 20, 50, HORIZON, 150);
         assertThat(trimPoint(0)).isEqualTo(21);
+    }
+
+    @Test
+    void staysBelowThePartitionsVersionWhileAMergeCopiesLaterChanges() {
+        version = 30;
+        changes(FOREIGN, 10, 60, 70);
+        assertThat(trimPoint(0)).isEqualTo(11);
     }
 
     @Test

@@ -43,6 +43,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -342,7 +343,7 @@ class SplitLeftoversTest {
                 Merges.begin(
                         machine.state(), machine.state().epoch(), CHILD, child.state().range(), 1));
         assertThat(pass.step(pacer.begin(Priority.NORMAL), reclaimer)).isFalse();
-        apply(Merges.finish(machine.state(), 1, 0, child.state()));
+        apply(Merges.finish(machine.state(), 1, 0, child.state(), Map.of()));
         assertThat(pass.step(pacer.begin(Priority.NORMAL), reclaimer)).isFalse();
         clean(parent, reclaimer);
         assertThat(changes(parent)).hasSize(RECORDS * 3);

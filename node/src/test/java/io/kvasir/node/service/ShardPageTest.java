@@ -123,6 +123,17 @@ class ShardPageTest {
     }
 
     @Test
+    void doesNotReportProgressOverLaterChangesThatAMergeHasCopied() {
+        Bytes neighbour = GlobalKey.keyspaceRange(TABLE).start().concat(Bytes.ofHex("51"));
+        for (int i = 1; i <= 30_000; i++) {
+            change(COMPLETE + i, neighbour, 1);
+        }
+        ReadChangesResponse.Builder page =
+                read(ReadChangesRequest.newBuilder(), 0, 0, Tier.DISK).orElseThrow();
+        assertThat(page.getCompleteTo()).isEqualTo(COMPLETE);
+    }
+
+    @Test
     void reportsProgressAfterSkippingManyChanges() {
         Bytes other = GlobalKey.keyspaceRange(TABLE).start().concat(Bytes.ofHex("51"));
         for (int i = 0; i < 30_000; i++) {

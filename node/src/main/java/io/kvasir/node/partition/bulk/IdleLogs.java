@@ -1,10 +1,10 @@
 package io.kvasir.node.partition.bulk;
 
-import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
@@ -22,11 +22,13 @@ public final class IdleLogs {
     public static boolean hasChange(
             StoreReader store, KeyspaceId table, long position, boolean orLock) {
         // Locks come first: the entry that releases one also writes its change record.
-        return (orLock && hasAny(store, Space.TXN.range(GlobalKey.keyspaceRange(table))))
-                || hasAny(
-                        store,
-                        ChangeRecord.ofTable(
-                                table, ChangeRecord.position(position + 1, Bytes.EMPTY)));
+        if (orLock && hasAny(store, Space.TXN.range(GlobalKey.keyspaceRange(table)))) {
+            return true;
+        }
+        // The replica's state could still lack that entry, so the version comes from the store.
+        return new ChangeLogReader(store, table, PartitionState.storedVersion(store))
+                .firstVersion(ChangeRecord.position(position + 1))
+                .isPresent();
     }
 
     /// Whether the table is writable, and its log would have any change after a position. Check it

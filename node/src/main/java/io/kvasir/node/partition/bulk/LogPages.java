@@ -6,10 +6,10 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.format.Stamp;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.stream.LoggedChange;
 import io.kvasir.node.store.StoreReader;
-import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.internal.v1.ReadLogResponse;
 
@@ -49,16 +49,14 @@ public final class LogPages {
             long until,
             boolean localOnly) {
         LogPages reader = new LogPages(range, localOnly);
-        long end = Math.min(until, state.hybridTime());
-        if (after < end) {
-            store.scan(
-                    ChangeRecord.between(GlobalKey.keyspaceOf(range.start()), after, end),
-                    Direction.FORWARD,
-                    Tier.ONCE,
-                    reader::visit);
+        ChangeLogReader log =
+                new ChangeLogReader(store, GlobalKey.keyspaceOf(range.start()), state.hybridTime())
+                        .upTo(until);
+        if (after < log.version()) {
+            log.scan(ChangeRecord.position(after + 1), Tier.ONCE, reader::visit);
         }
         if (!reader.page.getMore()) {
-            reader.page.setPosition(Math.max(after, end));
+            reader.page.setPosition(Math.max(after, log.version()));
         }
         return reader.page.build();
     }

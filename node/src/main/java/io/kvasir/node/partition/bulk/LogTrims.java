@@ -4,11 +4,10 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.StoreReader;
-import io.kvasir.node.store.StoreReader.Direction;
-import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.internal.v1.LogRule;
 import java.time.Duration;
 import java.util.List;
@@ -33,19 +32,10 @@ public final class LogTrims {
             return 0;
         }
         long keptMs = nowMs - retentionMs(log) - nowMs % stepMs(log);
-        long horizon = Math.min(HybridTime.ofMillis(keptMs), state.hybridTime());
-        long[] last = {0};
-        if (log.getSince() < horizon) {
-            store.scan(
-                    ChangeRecord.between(table, log.getSince(), horizon),
-                    Direction.BACKWARD,
-                    Tier.ONCE,
-                    (key, _) -> {
-                        last[0] = ChangeRecord.version(key);
-                        return false;
-                    });
-        }
-        return last[0];
+        return new ChangeLogReader(store, table, state.hybridTime())
+                .upTo(HybridTime.ofMillis(keptMs))
+                .lastVersion(ChangeRecord.position(log.getSince() + 1))
+                .orElse(0L);
     }
 
     /// Returns a cluster time from which a change is [#due].

@@ -2,7 +2,6 @@ package io.kvasir.node.partition.index;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
-import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
@@ -17,6 +16,7 @@ import io.kvasir.node.store.Mutation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -46,7 +46,27 @@ public final class IndexFeeds {
                 : List.of();
     }
 
-    /// Records the progress of an index.
+    /// Returns the progress of a table's indexes, as far as it can be trusted.
+    static List<FeedProgress> progress(PartitionState state, KeyspaceId table) {
+        return rewound(state, state.tables().rules(table).map(TableRules::feeds).orElse(List.of()));
+    }
+
+    private static List<FeedProgress> rewound(PartitionState state, List<FeedProgress> feeds) {
+        return feeds.stream().map(feed -> feed.rewoundIfAheadOf(state.hybridTime())).toList();
+    }
+
+    /// Moves the stored positions that are ahead of the partition's version to the start of the
+    /// change log. Once the version has passed such a position, it looks like any other.
+    ///
+    /// @param view the store as it will be once all earlier mutations are applied
+    public static List<Mutation> rewind(
+            PartitionState state, KeyspaceId table, Function<Bytes, @Nullable Bytes> view) {
+        TableRules rules = TableRules.of(table, view);
+        List<FeedProgress> feeds = rewound(state, rules.feeds());
+        return feeds.equals(rules.feeds()) ? List.of() : List.of(rules.with(feeds).mutation(table));
+    }
+
+    /// Records the progress of an index, unless it is ahead of the partition's version.
     ///
     /// @param epoch the epoch in which the progress was made
     /// @param view the store as it will be once all earlier mutations are applied; the table's
@@ -62,7 +82,9 @@ public final class IndexFeeds {
         for (FeedProgress each : rules.feeds()) {
             feeds.add(each.index().equals(reached.index()) ? reached : each);
         }
-        return state.epoch().equals(epoch) && !feeds.equals(rules.feeds())
+        return state.epoch().equals(epoch)
+                        && !reached.isAheadOf(state.hybridTime())
+                        && !feeds.equals(rules.feeds())
                 ? List.of(rules.with(feeds).mutation(table))
                 : List.of();
     }
@@ -78,7 +100,7 @@ public final class IndexFeeds {
         KeyRange all = ChangeRecord.ofTable(table);
         Optional<Bytes> next =
                 Stream.concat(
-                                rules.feeds().stream().map(FeedProgress::changes),
+                                rewound(state, rules.feeds()).stream().map(FeedProgress::changes),
                                 Stream.concat(
                                         rules.streams().kept().stream(),
                                         rules.bulk().kept().stream()))
@@ -95,7 +117,7 @@ public final class IndexFeeds {
         state.tables()
                 .rules()
                 .forEach((keyspace, rules) ->
-                        rules.feeds().stream()
+                        rewound(state, rules.feeds()).stream()
                                 .map(FeedProgress::changes)
                                 .min(Comparator.naturalOrder())
                                 .ifPresent(next ->
@@ -105,18 +127,15 @@ public final class IndexFeeds {
         return unconsumed;
     }
 
-    /// Returns the progress of each index under new rules; existing indexes keep theirs. A new
-    /// index starts at the present: older change records do not concern it, and some replicas may
-    /// have deleted them already.
+    /// Returns the progress of each index under new rules; existing indexes keep theirs.
     public static List<FeedProgress> under(
             PartitionState state, TableRules assigned, Optional<TableRules> known) {
-        Bytes present = ChangeRecord.position(state.hybridTime(), Bytes.EMPTY);
         return assigned.globalIndexes().stream()
                 .map(Index::keyspace)
                 .map(index ->
                         known.flatMap(rules -> rules.feed(index))
-                                .orElseGet(() ->
-                                        new FeedProgress(index, present, Optional.of(Bytes.EMPTY))))
+                                .orElseGet(
+                                        () -> FeedProgress.ofNewIndex(index, state.hybridTime())))
                 .map(feed ->
                         Safeguard.TABLE_WALK.isOff()
                                 ? new FeedProgress(feed.index(), feed.changes(), Optional.empty())
@@ -124,33 +143,38 @@ public final class IndexFeeds {
                 .toList();
     }
 
-    /// Returns the progress of each index after a merge. An index that one side does not know yet
-    /// starts from the beginning.
+    /// Returns the progress of each index after a merge. A side that does not know an index yet has
+    /// no changes for it, but must backfill it.
     ///
     /// @param rules the rules of the merged partition
+    /// @param resumeAt by index, the result of [UndeliveredChanges#resumePositions]
     public static List<FeedProgress> merged(
-            PartitionState left, PartitionState right, KeyspaceId table, TableRules rules) {
+            PartitionState left,
+            PartitionState right,
+            KeyspaceId table,
+            TableRules rules,
+            Map<KeyspaceId, Bytes> resumeAt) {
         List<FeedProgress> feeds = new ArrayList<>();
         for (Index index : rules.globalIndexes()) {
-            FeedProgress none = FeedProgress.none(index.keyspace());
-            Optional<FeedProgress> ofLeft = feed(left, table, index);
-            Optional<FeedProgress> ofRight = feed(right, table, index);
-            if (!left.range().overlaps(GlobalKey.keyspaceRange(table))) {
-                feeds.add(ofRight.orElse(none));
-            } else if (!right.range().overlaps(GlobalKey.keyspaceRange(table))) {
-                feeds.add(ofLeft.orElse(none));
-            } else if (ofLeft.isPresent() && ofRight.isPresent()) {
-                Bytes from = right.range().start();
-                feeds.add(FeedProgress.merged(ofLeft.get(), ofRight.get(), from));
+            FeedProgress unknown = FeedProgress.ofNewIndex(index.keyspace(), left.hybridTime());
+            FeedProgress ofLeft = progress(left, table, index).orElse(unknown);
+            FeedProgress ofRight = progress(right, table, index).orElse(unknown);
+            if (!left.overlaps(table)) {
+                feeds.add(ofRight);
+            } else if (!right.overlaps(table)) {
+                feeds.add(ofLeft);
             } else {
-                feeds.add(none);
+                FeedProgress both = FeedProgress.merged(ofLeft, ofRight, right.range().start());
+                feeds.add(both.withChanges(resumeAt.getOrDefault(both.index(), both.changes())));
             }
         }
         return feeds;
     }
 
-    private static Optional<FeedProgress> feed(
+    private static Optional<FeedProgress> progress(
             PartitionState state, KeyspaceId table, Index index) {
-        return state.tables().rules(table).flatMap(rules -> rules.feed(index.keyspace()));
+        return progress(state, table).stream()
+                .filter(feed -> feed.index().equals(index.keyspace()))
+                .findFirst();
     }
 }

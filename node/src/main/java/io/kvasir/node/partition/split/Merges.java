@@ -28,6 +28,7 @@ import io.kvasir.node.store.Space;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -123,8 +124,14 @@ public final class Merges {
     ///
     /// @param records the number of records that this attempt has copied
     /// @param right the state of the sealed right partition
+    /// @param resumeAt where the indexes of the table that both sides hold resume; one that is not
+    ///   listed resumes at the earlier of its two stored positions
     public static List<Mutation> finish(
-            PartitionState state, long attempt, long records, PartitionState right) {
+            PartitionState state,
+            long attempt,
+            long records,
+            PartitionState right,
+            Map<KeyspaceId, Bytes> resumeAt) {
         Receiving receiving = receiving(state, attempt, records);
         // A split may have been evaluated while the merge's first entry was in flight.
         if (receiving == null
@@ -134,7 +141,7 @@ public final class Merges {
         }
         KeyRange whole = new KeyRange(state.range().start(), receiving.range().end());
         List<Mutation> mutations = new ArrayList<>(dropped(state, right));
-        mutations.addAll(rules(state, right));
+        mutations.addAll(rules(state, right, resumeAt));
         mutations.addAll(Counts.merge(state, right));
         mutations.add(state.in(state.epoch().next(), whole).descriptorMutation());
         mutations.add(new Mutation.Delete(PartitionState.MERGE));
@@ -144,7 +151,8 @@ public final class Merges {
     /// Whether the entry that commits the merge can carry the metadata of the neighbour's tables.
     public static boolean fitsOneEntry(PartitionState left, PartitionState right) {
         EntryBuilder entry = new EntryBuilder(TABLES_BYTES_MAX, TABLES_BYTES_MAX);
-        return entry.tryAdd(dropped(left, right), 0) && entry.tryAdd(rules(left, right), 0);
+        return entry.tryAdd(dropped(left, right), 0)
+                && entry.tryAdd(rules(left, right, Map.of()), 0);
     }
 
     /// The merged partition must hold nothing of a keyspace that either side has dropped. If the
@@ -169,7 +177,8 @@ public final class Merges {
 
     /// The newer rules of each table win. If either side has not finished the TTL backfill under
     /// them, the merged partition restarts it.
-    private static List<Mutation> rules(PartitionState left, PartitionState right) {
+    private static List<Mutation> rules(
+            PartitionState left, PartitionState right, Map<KeyspaceId, Bytes> resumeAt) {
         TreeSet<Integer> keyspaces = new TreeSet<>(left.tables().rules().keySet());
         keyspaces.addAll(right.tables().rules().keySet());
         List<Mutation> mutations = new ArrayList<>();
@@ -196,7 +205,7 @@ public final class Merges {
                                                     isIndexed
                                                             ? rule.walkedTo(Optional.empty())
                                                             : rule.fromTheStart()))
-                            .with(IndexFeeds.merged(left, right, keyspace, later))
+                            .with(IndexFeeds.merged(left, right, keyspace, later, resumeAt))
                             .with(TableStreams.merged(left, right, keyspace, later))
                             .with(later.bulk().appliedTo(keyspace, List.of(left, right)))
                             .with(

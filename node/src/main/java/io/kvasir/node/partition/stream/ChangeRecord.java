@@ -177,6 +177,11 @@ public record ChangeRecord(
         return Bytes.ofOwned(Arrays.copyOfRange(key, POSITION_AT, key.length));
     }
 
+    /// Returns the change log position of a version's first record.
+    public static Bytes position(long version) {
+        return position(version, Bytes.EMPTY);
+    }
+
     /// Returns the change log position of a version and an item.
     ///
     /// @param globalKey empty for the position of the version's first record
@@ -198,15 +203,6 @@ public record ChangeRecord(
     public static KeyRange ofTable(KeyspaceId keyspace, Bytes from) {
         KeyRange all = ofTable(keyspace);
         return new KeyRange(all.start().concat(from), all.end());
-    }
-
-    /// Returns the store key range of a table's change records with versions above `after` and up
-    /// to `until`, which must be higher.
-    public static KeyRange between(KeyspaceId keyspace, long after, long until) {
-        Bytes table = ofTable(keyspace).start();
-        return new KeyRange(
-                table.concat(position(after + 1, Bytes.EMPTY)),
-                table.concat(position(until + 1, Bytes.EMPTY)));
     }
 
     /// Whether the store key is that of a change record for an item in the range.

@@ -36,6 +36,7 @@ import io.kvasir.proto.internal.v1.LogRule;
 import io.kvasir.proto.internal.v1.ReadLogResponse;
 import io.kvasir.proto.internal.v1.WriteMode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -179,6 +180,6 @@ final class Leader {
         replica.log(
                 Merges.mergeIn(replica.state, 1, 0, records, replica.store::get),
                 right.hybridTime());
-        exclusive(state -> Merges.finish(state, 1, records.size(), right));
+        exclusive(state -> Merges.finish(state, 1, records.size(), right, Map.of()));
     }
 }

@@ -423,7 +423,7 @@ class CountsTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        left.log(Merges.finish(left.state, 1, records.size(), right.reloaded()));
+        left.log(Merges.finish(left.state, 1, records.size(), right.reloaded(), Map.of()));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
         assertThat(left.reloaded().tables()).isEqualTo(left.state.tables());
     }

@@ -87,7 +87,9 @@ class IndexFeedsTest {
         ToLongFunction<KeyRange> bytes = range -> range.start().equals(A) ? 25 : 100;
         FeedProgress going = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.of(A));
         FeedProgress done = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.empty());
-        assertThat(FeedProgress.none(INDEX.keyspace()).shareBackfilled(KeyRange.ALL, bytes))
+        assertThat(
+                        FeedProgress.ofNewIndex(INDEX.keyspace(), 0)
+                                .shareBackfilled(KeyRange.ALL, bytes))
                 .isZero();
         assertThat(going.shareBackfilled(KeyRange.ALL, bytes)).isEqualTo(0.75);
         assertThat(going.shareBackfilled(LOW, bytes)).isOne();
@@ -104,7 +106,7 @@ class IndexFeedsTest {
                         false,
                         List.of(mutation),
                         replica.store::get);
-        replica.log(noted);
+        replica.log(noted, version);
         return noted.stream()
                 .flatMap(each ->
                         each instanceof Mutation.Put(Bytes key, Bytes value)

@@ -33,6 +33,7 @@ import io.kvasir.node.store.Space;
 import io.kvasir.proto.ItemCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -239,7 +240,7 @@ class LocalIndexPointersTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        left.log(Merges.finish(left.state, 1, records.size(), right.state));
+        left.log(Merges.finish(left.state, 1, records.size(), right.state, Map.of()));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
     }
 }

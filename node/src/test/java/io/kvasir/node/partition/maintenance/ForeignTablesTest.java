@@ -17,6 +17,7 @@ import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.partition.stream.StreamRule;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class ForeignTablesTest {
 
     private void merge(MemoryReplica right) {
         parent.log(Merges.begin(parent.state, parent.state.epoch(), CHILD, right.state.range(), 1));
-        parent.log(Merges.finish(parent.state, 1, 0, right.state));
+        parent.log(Merges.finish(parent.state, 1, 0, right.state, Map.of()));
         assertThat(parent.state.range()).isEqualTo(KeyRange.ALL);
     }
 
