@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.testkit.history.ReplicaChecksum;
+import io.kvasir.testkit.history.ReplicaDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -25,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// A reader that fetches whole replicas, as a peer does in a snapshot transfer, and hashes their
-/// records. It does not rely on what replicas report about themselves.
+/// A reader that fetches whole replicas, as a peer does in a snapshot transfer, and hashes every
+/// record. It does not rely on what replicas report about themselves.
 public final class ReplicaSnapshots implements AutoCloseable {
     private static final long PULL_SECONDS_MAX = 180;
     private static final int ROUNDS_MAX = 60;

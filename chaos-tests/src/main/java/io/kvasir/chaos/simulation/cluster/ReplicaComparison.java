@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation.cluster;
 
-import io.kvasir.chaos.cluster.ReplicaDigest;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.ReplicaExport;
 import io.kvasir.replication.Member;
@@ -8,6 +7,7 @@ import io.kvasir.testkit.checker.ReplicaEquality;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.History;
 import io.kvasir.testkit.history.ReplicaChecksum;
+import io.kvasir.testkit.history.ReplicaDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;

@@ -1,21 +1,16 @@
-package io.kvasir.chaos.cluster;
+package io.kvasir.testkit.history;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.node.partition.stream.ChangeRecord;
-import io.kvasir.node.store.Space;
-import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaRecords;
-import io.kvasir.testkit.history.ReplicaChecksum;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.TreeMap;
 
-/// A hash of the records that all replicas must share, computed from the chunks of a snapshot.
+/// A hash of all records in a replica's snapshot, computed chunk by chunk.
 public final class ReplicaDigest {
     private static final int SHOWN_BYTES = Long.BYTES;
 
@@ -56,28 +51,13 @@ public final class ReplicaDigest {
     private void add(ReplicaRecords records) {
         for (int i = 0; i < records.getKeysCount(); i++) {
             ByteString key = records.getKeys(i);
-            ByteString value = records.getValues(i);
-            if (mayDiffer(ItemCodec.fromWire(key), value)) {
-                continue;
-            }
             Part part =
                     parts.computeIfAbsent(
                             HexFormat.of().toHexDigits(key.byteAt(0)), _ -> new Part());
             part.add(key);
-            part.add(value);
+            part.add(records.getValues(i));
             part.records++;
         }
-    }
-
-    /// Whether this is a change record for indexes alone. Each replica deletes those at its own
-    /// time once they are delivered. A snapshot omits them only below the feed's position, which a
-    /// merge moves back to that of the slower side.
-    private static boolean mayDiffer(Bytes key, ByteString value) {
-        if (!Space.CHANGE.holds(key)) {
-            return false;
-        }
-        ChangeRecord change = ChangeRecord.decode(key, ItemCodec.fromWire(value));
-        return change.streamed().isEmpty() && change.logged().isEmpty();
     }
 
     /// Finishes the digest. Call it once, after the last chunk.
