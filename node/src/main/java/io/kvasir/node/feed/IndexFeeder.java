@@ -4,7 +4,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.Index;
-import io.kvasir.node.feed.IndexFeed.Next;
+import io.kvasir.node.feed.FeedTurn.Next;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
