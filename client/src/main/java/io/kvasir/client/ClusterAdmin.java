@@ -1,7 +1,9 @@
 package io.kvasir.client;
 
 import io.grpc.MethodDescriptor;
+import io.kvasir.client.transport.Retries.Kind;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.item.Item;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ChangeControlPlaneResponse;
@@ -39,6 +41,7 @@ import io.kvasir.proto.v1.RecoverClusterRequest;
 import io.kvasir.proto.v1.RecoverClusterResponse;
 import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
+import io.kvasir.proto.v1.RepairIndexRequest;
 import io.kvasir.proto.v1.ScrubPartitionsRequest;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.SplitPartitionRequest;
@@ -98,6 +101,18 @@ public final class ClusterAdmin {
         return calls.call(
                 TablesGrpc.getListHotKeysMethod(),
                 ListHotKeysRequest.newBuilder().setTable(table).setIndex(index.orElse("")).build());
+    }
+
+    /// Sends the current state of some items to a global index again. This is safe beside
+    /// concurrent writes, and safe to repeat. A strong read of the index then sees the result.
+    ///
+    /// @param keys 1 to 100 keys of items, which need not exist. If a key also has the index's key
+    ///   attributes, the entry with those values is deleted, unless it is the item's current entry.
+    public void repairIndex(String table, String index, List<Item> keys) {
+        RepairIndexRequest.Builder request =
+                RepairIndexRequest.newBuilder().setTable(table).setIndex(index);
+        keys.forEach(key -> request.addKeys(ItemCodec.toWire(key)));
+        calls.call(TablesGrpc.getRepairIndexMethod(), request.build(), Kind.REPEATABLE_WRITE);
     }
 
     /// Splits a partition in two.

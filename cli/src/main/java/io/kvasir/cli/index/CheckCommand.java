@@ -25,7 +25,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The `index check` command, which compares secondary indexes with their table.
+/// The `index check` command, which compares secondary indexes with their table, and can repair
+/// global ones.
 @Command(
         name = "check",
         description = {
@@ -60,6 +61,13 @@ public final class CheckCommand implements Callable<Integer> {
             description =
                     "How long to wait for a lagging index before the check fails (default: 600).")
     private int timeoutSeconds;
+
+    @Option(
+            names = "--repair",
+            description =
+                    "Correct the differences in global indexes, which stay in use. Items and"
+                            + " streams do not change.")
+    private boolean repair;
 
     public CheckCommand(Screen screen) {
         this.screen = screen;
@@ -96,11 +104,17 @@ public final class CheckCommand implements Callable<Integer> {
                                         0,
                                         0,
                                         Duration.ofNanos(System.nanoTime() - start)),
-                        check::run);
+                        repair ? check::runAndRepair : check::run);
         if (output.isJson()) {
             screen.out().println(JsonItems.written(json -> write(json, each.name(), found)));
         } else {
             print(each.name(), found);
+        }
+        if (repair && each.scope() == TableIndex.Scope.LOCAL && !found.differences().isEmpty()) {
+            screen.err()
+                    .printf(
+                            "%s: a local index cannot be repaired; restore the table from a backup%n",
+                            each.name());
         }
         return found.differences().isEmpty();
     }
@@ -109,20 +123,29 @@ public final class CheckCommand implements Callable<Integer> {
         found.differences().stream()
                 .limit(SHOWN_MAX)
                 .forEach(difference -> screen.out().println(name + ": " + text(difference)));
-        int differences = found.differences().size();
-        String sum =
-                differences == 0
-                        ? "no difference"
-                        : differences >= OnlineIndexCheck.DIFFERENCES_MAX
-                                ? differences + " differences; the check stopped at its limit"
-                                : differences + (differences == 1 ? " difference" : " differences");
-        screen.out().printf("%s: %s; %,d items and entries read%n", name, sum, found.read());
+        screen.out()
+                .printf("%s: %s; %,d items and entries read%n", name, summary(found), found.read());
         if (found.unsettled() > 0) {
             screen.err()
                     .printf(
                             "%s: %,d items could not be checked because they kept changing%n",
                             name, found.unsettled());
         }
+    }
+
+    private static String summary(Result found) {
+        int differences = found.differences().size();
+        String left =
+                differences == 0
+                        ? "no difference"
+                        : differences + (differences == 1 ? " difference" : " differences");
+        String sum =
+                found.repaired() == 0
+                        ? left
+                        : "%,d repaired, %s left".formatted(found.repaired(), left);
+        return differences >= OnlineIndexCheck.DIFFERENCES_MAX
+                ? sum + "; the check stopped at its limit"
+                : sum;
     }
 
     private static String text(Difference difference) {
@@ -147,6 +170,9 @@ public final class CheckCommand implements Callable<Integer> {
         json.writeStringField("index", name);
         json.writeNumberField("read", found.read());
         json.writeNumberField("unsettled", found.unsettled());
+        if (repair) {
+            json.writeNumberField("repaired", found.repaired());
+        }
         json.writeNumberField("differenceCount", found.differences().size());
         json.writeArrayFieldStart("differences");
         for (Difference difference : found.differences().stream().limit(SHOWN_MAX).toList()) {

@@ -33,6 +33,10 @@ public final class Limits {
     public static final int BATCH_GET_KEYS_MAX = 100;
     public static final int BATCH_WRITE_OPERATIONS_MAX = 25;
     public static final int BATCH_BYTES_MAX = 16 * 1024 * 1024;
+
+    /// The keys in one request that repairs a global index.
+    public static final int INDEX_REPAIRS_MAX = 100;
+
     public static final int TRANSACTION_ACTIONS_MAX = 100;
     public static final int TRANSACTION_BYTES_MAX = 4 * 1024 * 1024;
     public static final int CLIENT_REQUEST_TOKEN_BYTES_MAX = 36;

@@ -34,6 +34,8 @@ import io.kvasir.proto.internal.v1.ReadLogRequest;
 import io.kvasir.proto.internal.v1.ReadLogResponse;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
+import io.kvasir.proto.internal.v1.ReindexRequest;
+import io.kvasir.proto.internal.v1.ReindexResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactAction;
 import io.kvasir.proto.internal.v1.TransactRequest;
@@ -68,6 +70,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                     StorageGrpc.getTransactMethod().getFullMethodName(),
                     StorageGrpc.getFeedMethod().getFullMethodName(),
                     StorageGrpc.getPassFeedMethod().getFullMethodName(),
+                    StorageGrpc.getReindexMethod().getFullMethodName(),
                     StorageGrpc.getListShardsMethod().getFullMethodName(),
                     StorageGrpc.getListChangedMethod().getFullMethodName(),
                     StorageGrpc.getCutMethod().getFullMethodName(),
@@ -83,6 +86,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final StepRequests transactions;
     private final Locks locks;
     private final FeedRequests feeds;
+    private final IndexRepairRequests repairs;
     private final FeedBarrier feedBarrier;
     private final StreamReads streams;
     private final BulkRequests bulk;
@@ -131,6 +135,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.transactions = new StepRequests(replicas, access, new Steps(commands), capacity);
         this.locks = new Locks(replicas);
         this.feeds = new FeedRequests(access, capacity);
+        this.repairs = new IndexRepairRequests(access);
         this.feedBarrier = new FeedBarrier(replicas, access, disk, indexes);
         this.streams = new StreamReads(access, disk);
         this.bulk = new BulkRequests(access, disk, pacer);
@@ -283,6 +288,16 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 caller -> feeds.feed(request, caller),
                 error -> FeedResponse.newBuilder().setError(error).build(),
                 FeedResponse::getError);
+    }
+
+    @Override
+    public void reindex(ReindexRequest request, StreamObserver<ReindexResponse> observer) {
+        responder.respond(
+                "reindex",
+                observer,
+                caller -> repairs.reindex(request, caller),
+                error -> ReindexResponse.newBuilder().setError(error).build(),
+                ReindexResponse::getError);
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.kvasir.proto.v1.ListReplicasRequest;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
+import io.kvasir.proto.v1.RepairIndexRequest;
 import io.kvasir.proto.v1.ResourcePolicyChange;
 import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreSource;
@@ -151,6 +152,7 @@ final class MethodRules {
         once(
                 TablesGrpc.getDeleteTableMethod(),
                 request -> Permission.dynamoDb("DeleteTable", table(request.getTable())));
+        onTable(TablesGrpc.getRepairIndexMethod(), "UpdateTable", RepairIndexRequest::getTable);
         once(
                 TablesGrpc.getListTablesMethod(),
                 _ -> Permission.dynamoDb("ListTables", Resource.TABLES));

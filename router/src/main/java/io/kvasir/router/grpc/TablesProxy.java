@@ -5,10 +5,16 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.jobs.region.GlobalTables;
+import io.kvasir.model.Limits;
+import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.table.Index;
 import io.kvasir.model.table.JobTable;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DeleteTableRequest;
 import io.kvasir.proto.v1.DescribeTableRequest;
@@ -16,6 +22,8 @@ import io.kvasir.proto.v1.ListHotKeysRequest;
 import io.kvasir.proto.v1.ListHotKeysResponse;
 import io.kvasir.proto.v1.ListTablesRequest;
 import io.kvasir.proto.v1.ListTablesResponse;
+import io.kvasir.proto.v1.RepairIndexRequest;
+import io.kvasir.proto.v1.RepairIndexResponse;
 import io.kvasir.proto.v1.ResourcePolicy;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -23,11 +31,14 @@ import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.ResourcePolicyCheck;
 import io.kvasir.router.access.TableWarnings;
 import io.kvasir.routing.Caller;
+import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.execute.index.ReindexRun;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The `kvasir.v1.Tables` service. It forwards requests to the control plane's leader and updates
-/// the cached map from each response immediately.
+/// the cached map from each response immediately. Index repairs go to the table's partitions.
 public final class TablesProxy implements BindableService {
     private final RoutingCore core;
     private final GlobalTables global;
@@ -54,6 +65,7 @@ public final class TablesProxy implements BindableService {
                 .async(TablesGrpc.getListTablesMethod(), this::listTables)
                 .blocking(TablesGrpc.getDeleteTableMethod(), this::deleteTable)
                 .async(TablesGrpc.getListHotKeysMethod(), this::listHotKeys)
+                .blocking(TablesGrpc.getRepairIndexMethod(), this::repairIndex)
                 .build();
     }
 
@@ -97,6 +109,28 @@ public final class TablesProxy implements BindableService {
     private CompletableFuture<ListHotKeysResponse> listHotKeys(
             ListHotKeysRequest request, Caller caller) {
         return forward(TablesGrpc.getListHotKeysMethod(), request, caller);
+    }
+
+    private RepairIndexResponse repairIndex(RepairIndexRequest request, Caller caller) {
+        if (request.getKeysCount() == 0 || request.getKeysCount() > Limits.INDEX_REPAIRS_MAX) {
+            throw new InvalidArgumentException(
+                    "keys has %d items; it must have 1 to %d"
+                            .formatted(request.getKeysCount(), Limits.INDEX_REPAIRS_MAX));
+        }
+        List<Item> keys = request.getKeysList().stream().map(ItemCodec::fromWire).toList();
+        Table table =
+                DataPlane.await(core.tables().serving(new TableName(request.getTable()), caller));
+        Index index =
+                table.index(request.getIndex())
+                        .filter(Index::isGlobal)
+                        .orElseThrow(() ->
+                                new InvalidArgumentException(
+                                        "table %s has no global index '%s'"
+                                                .formatted(
+                                                        request.getTable(),
+                                                        ErrorText.value(request.getIndex()))));
+        DataPlane.await(ReindexRun.run(core.execution(), table, index, keys, caller.deadline()));
+        return RepairIndexResponse.getDefaultInstance();
     }
 
     private <Q, R> CompletableFuture<R> forward(

@@ -119,6 +119,7 @@ class SecuredRouterTest {
             DeleteTable | dynamodb:DeleteTable | none | table:'none'
             ListTables | dynamodb:ListTables | * |
             ListHotKeys | kvasir:ListHotKeys | things | @T
+            RepairIndex | dynamodb:UpdateTable | things | @T
             UpdateTable | dynamodb:UpdateTable | things | @T
             UpdateTable | dynamodb:UpdateTable | things | @T throughput_changes{warm_read_units:1}
             UpdateTable | dynamodb:TagResource | things | @T tags_put{key:'k'}

@@ -93,6 +93,14 @@ public final class IndexView {
         return only(item, names);
     }
 
+    /// The table key and the index key of an index entry.
+    Item keys(Item entry) {
+        Set<String> names = new LinkedHashSet<>(key(entry).attributes().keySet());
+        index.partitionKey().forEach(key -> names.add(key.name()));
+        index.sortKey().forEach(key -> names.add(key.name()));
+        return only(entry, names);
+    }
+
     private static Item only(Item item, Set<String> names) {
         Item part = Item.EMPTY;
         for (var attribute : item.attributes().entrySet()) {

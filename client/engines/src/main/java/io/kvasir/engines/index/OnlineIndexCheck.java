@@ -5,6 +5,7 @@ import io.kvasir.client.DeadlineExceededException;
 import io.kvasir.client.Expiry;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.OutcomeUnknownException;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableDescription;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,13 +30,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /// An online consistency check of a secondary index. Looks up each item in the index and each entry
 /// in the table. Both scans are strong, so they cover every earlier write. Mismatches are rechecked
 /// with strong reads, which wait for the index to catch up.
+///
+/// It can also repair a global index. It then names the keys of the mismatches to the cluster,
+/// which sends those items to the index again, and rechecks them. It never writes an entry itself,
+/// so what it has read cannot overwrite a concurrent write.
 public final class OnlineIndexCheck {
-    /// The check stops after this many differences.
+    /// The check stops after this many differences that it has not repaired.
     public static final int DIFFERENCES_MAX = 1_000;
 
     private static final int SEGMENTS = 4;
@@ -60,13 +68,20 @@ public final class OnlineIndexCheck {
     private final AtomicLong read = new AtomicLong();
     private final List<Suspect> suspects = new ArrayList<>();
     private final List<Difference> differences = new ArrayList<>();
-    private final AtomicLong unsettled = new AtomicLong();
+    private long unsettled;
+    private long repaired;
+    private boolean repairs;
 
     /// A mismatch from the first pass.
     ///
     /// @param shown an entry that is not a projection of its item; empty if an item's entry was
     ///   missing
     private record Suspect(Item key, Optional<Item> shown) {}
+
+    /// A mismatch that a recheck did not resolve.
+    ///
+    /// @param difference empty if the item kept changing
+    private record Mismatch(Suspect suspect, Optional<Difference> difference) {}
 
     /// A mismatch that persists although the item no longer changes.
     ///
@@ -84,7 +99,8 @@ public final class OnlineIndexCheck {
     /// @param read the number of items and entries read
     /// @param differences at most slightly more than `DIFFERENCES_MAX`
     /// @param unsettled the number of mismatched items that kept changing, so could not be judged
-    public record Result(long read, List<Difference> differences, long unsettled) {
+    /// @param repaired the number of further differences, which were repaired
+    public record Result(long read, List<Difference> differences, long unsettled, long repaired) {
         public Result {
             differences = List.copyOf(differences);
         }
@@ -108,13 +124,25 @@ public final class OnlineIndexCheck {
         return read.get();
     }
 
-    /// Call at most once.
+    /// Checks the index, and repairs it if it is global. Call this or [#run] at most once.
+    public Result runAndRepair() {
+        synchronized (this) {
+            repairs = view.index().scope() == TableIndex.Scope.GLOBAL;
+        }
+        return run();
+    }
+
+    /// Checks the index. Call this or [#runAndRepair] at most once.
     public Result run() {
         Scan scan = Scan.of(table.name()).limit(PAGE_ITEMS).strong();
         walk(scan, this::findEntries);
         walk(scan.index(view.index().name()), this::findItems);
+        return finish();
+    }
+
+    private synchronized Result finish() {
         settle();
-        return new Result(read(), differences, unsettled.get());
+        return new Result(read(), differences, unsettled, repaired);
     }
 
     private void walk(Scan scan, Consumer<List<Item>> look) {
@@ -175,17 +203,44 @@ public final class OnlineIndexCheck {
     }
 
     private synchronized void settle() {
-        List<Suspect> now = List.copyOf(suspects);
+        List<Mismatch> found = recheck(List.copyOf(suspects));
         suspects.clear();
-        List<Difference> found = Collections.synchronizedList(new ArrayList<>());
-        each(now, suspect -> settled(suspect).ifPresent(found::add));
-        differences.addAll(found);
+        List<Mismatch> left = repairs ? repair(found) : found;
+        left.forEach(mismatch -> mismatch.difference.ifPresent(differences::add));
+        unsettled += left.stream().filter(mismatch -> mismatch.difference.isEmpty()).count();
+    }
+
+    private List<Mismatch> recheck(List<Suspect> all) {
+        List<Mismatch> found = Collections.synchronizedList(new ArrayList<>());
+        each(all, suspect -> settled(suspect).ifPresent(found::add));
+        return found;
+    }
+
+    /// Items that keep changing are repaired too: their writes may never touch the index.
+    ///
+    /// @return the mismatches that remain
+    private synchronized List<Mismatch> repair(List<Mismatch> found) {
+        List<Suspect> all = found.stream().map(Mismatch::suspect).toList();
+        List<Item> keys =
+                all.stream().map(each -> each.shown.map(view::keys).orElse(each.key)).toList();
+        each(
+                keys.stream().gather(Gatherers.windowFixed(Limits.INDEX_REPAIRS_MAX)).toList(),
+                some -> whenCaughtUp(() -> send(some)));
+        List<Mismatch> left = recheck(all);
+        Set<Suspect> unresolved = left.stream().map(Mismatch::suspect).collect(Collectors.toSet());
+        repaired += all.stream().filter(each -> !unresolved.contains(each)).count();
+        return left;
+    }
+
+    private List<Item> send(List<Item> keys) {
+        client.admin().repairIndex(table.name(), view.index().name(), keys);
+        return keys;
     }
 
     /// Rechecks a mismatch until it resolves or the item is stable.
     ///
-    /// @return empty if the index turns out correct, or the item keeps changing
-    private Optional<Difference> settled(Suspect suspect) throws InterruptedException {
+    /// @return empty if the index turns out correct
+    private Optional<Mismatch> settled(Suspect suspect) throws InterruptedException {
         Optional<Item> before = Optional.empty();
         long since = System.nanoTime();
         int changes = 0;
@@ -199,12 +254,11 @@ public final class OnlineIndexCheck {
                 since = System.nanoTime();
                 looks = 0;
                 if (++changes > CHANGES_MAX) {
-                    unsettled.incrementAndGet();
-                    return Optional.empty();
+                    return Optional.of(new Mismatch(suspect, Optional.empty()));
                 }
             } else if (looks >= STABLE_READS
                     && (item.isPresent() || System.nanoTime() - since > hidden.toNanos())) {
-                return seen;
+                return Optional.of(new Mismatch(suspect, seen));
             }
             Optional<Item> expected = item.flatMap(view::of);
             List<Item> shown = new ArrayList<>();
@@ -228,13 +282,13 @@ public final class OnlineIndexCheck {
         return whenCaughtUp(() -> entries.at(entry, true));
     }
 
-    /// Runs a strong read, retrying while the index lags.
+    /// Runs a strong read or a repair, retrying while the index lags or a partition is unavailable.
     private <T> T whenCaughtUp(Supplier<T> request) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             try {
                 return throttled(request);
-            } catch (UnavailableException | DeadlineExceededException e) {
+            } catch (UnavailableException | DeadlineExceededException | OutcomeUnknownException e) {
                 if (System.nanoTime() - start > timeout.toNanos()) {
                     throw e;
                 }

@@ -71,6 +71,7 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
                         StorageGrpc.getReadChangesMethod(),
                         StorageGrpc.getListChangedMethod(),
                         StorageGrpc.getPassFeedMethod(),
+                        StorageGrpc.getReindexMethod(),
                         StorageGrpc.getCutMethod(),
                         StorageGrpc.getReadLogMethod(),
                         StorageGrpc.getWatchLogsMethod(),

@@ -157,6 +157,64 @@ class IndexFeedsTest {
         assertThat(next.deletes()).isEmpty();
     }
 
+    /// @return the records of a repair that names an entry
+    private List<ChangeRecord> repair(Bytes entry) {
+        List<Mutation> records =
+                IndexRepairs.records(
+                        replica.state.asOf(++version),
+                        TABLE,
+                        INDEX.keyspace(),
+                        List.of(new IndexRepairs.Repair(A, entry)));
+        replica.log(records, version);
+        return records.stream()
+                .map(Mutation.Put.class::cast)
+                .map(put -> ChangeRecord.decode(put.key(), put.value()))
+                .toList();
+    }
+
+    private FeedRound round(List<ChangeRecord> records) {
+        FeedRound round = new FeedRound(RULES, INDEX, replica.store::get);
+        records.forEach(round::add);
+        return round;
+    }
+
+    @Test
+    void repairDoesNotBringBackAnItemThatWasDeletedMeanwhile() {
+        put(item("red", "1", "x"));
+        List<ChangeRecord> repair = repair(Bytes.EMPTY);
+        assertThat(round(repair).puts()).extracting(IndexEntry::key).containsExactly(entry("red"));
+
+        write(new Mutation.Delete(Space.ITEM.key(A)));
+        assertThat(round(repair).puts()).isEmpty();
+    }
+
+    @Test
+    void repairKeepsAnObsoleteEntryThatAWriteHasMadeCurrent() {
+        put(item("red", "1", "x"));
+        List<ChangeRecord> repair = repair(entry("blue"));
+        assertThat(round(repair).deletes()).containsExactly(entry("blue"));
+
+        put(item("blue", "2", "x"));
+        assertThat(round(repair).puts()).extracting(IndexEntry::key).containsExactly(entry("blue"));
+        assertThat(round(repair).deletes()).isEmpty();
+    }
+
+    @Test
+    void repairLogsNothingForAnItemThatASplitHasMovedAway() {
+        replica.log(
+                Splits.split(
+                        replica.state, Epoch.FIRST, A, new PartitionId(7), MemoryReplica.PEERS));
+        assertThat(repair(Bytes.EMPTY)).isEmpty();
+    }
+
+    @Test
+    void positionAheadOfThePartitionsVersionIsNotStored() {
+        put(item("red", "1", "x"));
+        FeedProgress ahead = FeedProgress.ofNewIndex(INDEX.keyspace(), version + 1);
+        assertThat(IndexFeeds.advance(replica.state, Epoch.FIRST, TABLE, ahead, replica.store::get))
+                .isEmpty();
+    }
+
     private boolean step(KeyRange source, long session, long number) {
         FeedStep step =
                 new FeedStep(

@@ -1,0 +1,243 @@
+package io.kvasir.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.kvasir.cli.Kvasir;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.DeleteItem;
+import io.kvasir.client.InvalidRequestException;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.PutItem;
+import io.kvasir.client.Scan;
+import io.kvasir.client.TableIndex;
+import io.kvasir.launcher.RunningCluster;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.item.ItemSize;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.Index;
+import io.kvasir.model.table.IndexKeys;
+import io.kvasir.model.table.ItemKeys;
+import io.kvasir.model.table.Table;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.internal.v1.FeedRequest;
+import io.kvasir.proto.internal.v1.FeedSession;
+import io.kvasir.proto.internal.v1.IndexEntry;
+import io.kvasir.proto.internal.v1.PartitionRef;
+import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.Node;
+import io.kvasir.proto.v1.NodeStatus;
+import io.kvasir.proto.v1.Partition;
+import io.kvasir.proto.v1.PartitionStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Tests of `kvasir index check --repair` against the shared cluster. They damage an index by
+/// sending its partition a step that no table has made.
+@ExtendWith(Cluster.class)
+class IndexRepairIT {
+    private static final String INDEX = "by-group";
+
+    private final RunningCluster cluster;
+    private final KvasirClient client;
+    private long steps;
+
+    IndexRepairIT(RunningCluster cluster) {
+        this.cluster = cluster;
+        this.client = KvasirClient.connect(cluster.endpoint());
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    @Test
+    void repairsMissingOutdatedAndOrphanedEntries() {
+        create("repaired", 4);
+        damage(
+                "repaired",
+                List.of(item(1, "a", 99), item(2, "b", 0), item(9, "a", 0)),
+                List.of(item(0, "a", 0)));
+        assertThat(check("repaired")).startsWith("1 ").contains("5 differences");
+
+        assertThat(check("repaired", "--repair"))
+                .startsWith("0 ")
+                .contains("5 repaired, no difference left");
+
+        assertIndexEqualsTable("repaired");
+        assertThat(check("repaired", "--repair", "--json")).contains("\"repaired\":0");
+        assertThat(check("repaired", "--json")).doesNotContain("\"repaired\":");
+    }
+
+    @Test
+    void repairsMoreThanACheckReportsWhileItemsAreWrittenAndDeleted() {
+        int items = 1_200;
+        create("repaired-in-use", items);
+        damage(
+                "repaired-in-use",
+                IntStream.range(0, items).mapToObj(i -> item(i, "b", 0)).toList(),
+                IntStream.range(0, items).mapToObj(i -> item(i, "a", 0)).toList());
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Void> writer =
+                CompletableFuture.runAsync(() -> write("repaired-in-use", items / 4, isDone));
+        try {
+            assertThat(check("repaired-in-use", "--repair")).startsWith("0 ");
+        } finally {
+            isDone.set(true);
+            writer.join();
+        }
+
+        assertIndexEqualsTable("repaired-in-use");
+    }
+
+    @Test
+    void rejectsInvalidRequests() {
+        create("misrepaired", 0);
+        List<Item> one = List.of(item(0, "a", 0));
+        assertRejected("by-mail", one, "table misrepaired has no global index 'by-mail'");
+        assertRejected(INDEX, List.of(), "keys has 0 items; it must have 1 to 100");
+        assertRejected(INDEX, Collections.nCopies(101, one.getFirst()), "keys has 101 items");
+        assertRejected(INDEX, List.of(one.getFirst().without("id")), "id");
+    }
+
+    private void assertRejected(String index, List<Item> keys, String message) {
+        assertThatThrownBy(() -> client.admin().repairIndex("misrepaired", index, keys))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining(message);
+    }
+
+    /// Moves items between the damaged entries' groups, and deletes them.
+    private void write(String table, int items, AtomicBoolean isDone) {
+        Random random = new Random(1);
+        for (int note = 1; !isDone.get(); note++) {
+            Item item = item(random.nextInt(items), random.nextBoolean() ? "a" : "b", note);
+            if (random.nextInt(3) == 0) {
+                client.delete(DeleteItem.from(table, item.without("group").without("note")));
+            } else {
+                client.put(PutItem.into(table, item));
+            }
+        }
+    }
+
+    private static Item item(int id, String group, int note) {
+        return Item.of("id", AttributeValue.of("i" + id))
+                .with("group", AttributeValue.of(group))
+                .with("note", AttributeValue.of(note));
+    }
+
+    private void create(String table, int items) {
+        client.createTable(
+                table,
+                KeySchema.of("id", KeyType.S),
+                List.of(TableIndex.global(INDEX, "group", KeyType.S)));
+        IntStream.range(0, items).forEach(i -> client.put(PutItem.into(table, item(i, "a", 0))));
+        assertIndexEqualsTable(table);
+    }
+
+    private void assertIndexEqualsTable(String table) {
+        Scan scan = Scan.of(table).strong();
+        assertThat(client.pages(scan.index(INDEX)).items().toList())
+                .containsExactlyInAnyOrderElementsOf(client.pages(scan).items().toList());
+    }
+
+    /// @return the exit status, a space, and the output
+    private String check(String... arguments) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        String[] all =
+                Stream.concat(
+                                Stream.of("index", "check", "--endpoint=" + cluster.endpoint()),
+                                Stream.of(arguments))
+                        .toArray(String[]::new);
+        return Kvasir.run(Screen.plain(out, out), all)
+                + " "
+                + bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    private void damage(String name, List<Item> puts, List<Item> deletes) {
+        Table table =
+                client.admin().describe().getTablesList().stream()
+                        .filter(each -> each.getName().equals(name))
+                        .map(ClusterCodec::fromWire)
+                        .findFirst()
+                        .orElseThrow();
+        Index index = table.index(INDEX).orElseThrow();
+        // The session's range holds no table, so it fences no real feed.
+        FeedSession session =
+                FeedSession.newBuilder().setEnd(ByteString.copyFrom(new byte[1])).setId(1).build();
+        FeedRequest.Builder step =
+                FeedRequest.newBuilder().setIndex(index.keyspace().value()).setSession(session);
+        for (Item item : puts) {
+            step.addPuts(
+                    IndexEntry.newBuilder()
+                            .setKey(entry(table, index, item))
+                            .setItem(ItemCodec.toBytes(item))
+                            .setSizeBytes((int) ItemSize.of(item)));
+        }
+        deletes.forEach(item -> step.addDeletes(entry(table, index, item)));
+        // The cluster may be moving the partition's leadership.
+        await().atMost(Duration.ofMinutes(1)).until(() -> isTaken(step.setNumber(++steps)));
+    }
+
+    private static ByteString entry(Table table, Index index, Item item) {
+        return ItemCodec.toWire(
+                IndexKeys.entry(index, item::get, ItemKeys.ofItem(table, item)).orElseThrow());
+    }
+
+    private boolean isTaken(FeedRequest.Builder step) {
+        DescribeClusterResponse described = client.admin().describe();
+        Bytes key = ItemCodec.fromWire(step.getDeletes(0));
+        Partition partition =
+                described.getPartitionsList().stream()
+                        .map(PartitionStatus::getPartition)
+                        .filter(each -> range(each).contains(key))
+                        .findFirst()
+                        .orElseThrow();
+        Optional<String> address =
+                described.getNodesList().stream()
+                        .map(NodeStatus::getNode)
+                        .filter(node -> node.getId().equals(partition.getLeader()))
+                        .map(Node::getStorageAddress)
+                        .findFirst();
+        if (address.isEmpty()) {
+            return false;
+        }
+        step.setPartition(
+                PartitionRef.newBuilder().setId(partition.getId()).setEpoch(partition.getEpoch()));
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(address.get()).usePlaintext().build();
+        try {
+            return StorageGrpc.newBlockingStub(channel).feed(step.build()).getTaken();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static KeyRange range(Partition partition) {
+        return ClusterCodec.range(partition.getRange().getStart(), partition.getRange().getEnd());
+    }
+}
