@@ -179,7 +179,7 @@ final class FeedTurn {
                 || worst == StepResult.SUPERSEDED
                 || (part != null && worst != StepResult.ACCEPTED)
                 || (results.stream().anyMatch(each -> each.result() == StepResult.REDIRECTED)
-                        && session.redirections < REDIRECTIONS_MAX);
+                        && session.redirections.get() < REDIRECTIONS_MAX);
     }
 
     private Next retry(List<PartitionResult> results) {
@@ -189,7 +189,7 @@ final class FeedTurn {
         if (part != null) {
             return failed();
         }
-        session.redirections = session.redirections + 1;
+        session.redirections.incrementAndGet();
         return session.isEnded() ? Next.BACK_OFF : Next.RETRY;
     }
 
@@ -210,7 +210,7 @@ final class FeedTurn {
 
     /// Partitions that were late or failed become slow parts, which repeat this batch.
     private Next onRestDelivered(List<PartitionResult> results, FeedBatch batch) {
-        session.redirections = 0;
+        session.redirections.set(0);
         List<KeyRange> late = lateRanges(results);
         KeyRange wholeIndex = GlobalKey.keyspaceRange(fed.index().keyspace());
         boolean isWholeIndexSlow = late.stream().anyMatch(keys -> keys.contains(wholeIndex));

@@ -2,6 +2,7 @@ package io.kvasir.node.feed;
 
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.node.partition.FeedProgress;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A leader's state of the feed session that it has opened. Its progress is ahead of the last
 /// checkpoint, and is lost when the session ends.
@@ -18,7 +19,7 @@ final class OpenSession {
     volatile long roundBegunNanos;
 
     /// The number of turns in a row that were repeated with a corrected partition map.
-    volatile int redirections;
+    final AtomicInteger redirections = new AtomicInteger();
 
     private volatile boolean isEnded;
 
