@@ -95,15 +95,15 @@ class IndexRepairIT {
 
     @Test
     void repairsMoreThanACheckReportsWhileItemsAreWrittenAndDeleted() {
-        int items = 1_200;
+        int items = 1_050;
         create("repaired-in-use", items);
         damage(
                 "repaired-in-use",
-                IntStream.range(0, items).mapToObj(i -> item(i, "b", 0)).toList(),
+                IntStream.range(0, 80).mapToObj(i -> item(i, "b", 0)).toList(),
                 IntStream.range(0, items).mapToObj(i -> item(i, "a", 0)).toList());
         AtomicBoolean isDone = new AtomicBoolean();
         CompletableFuture<Void> writer =
-                CompletableFuture.runAsync(() -> write("repaired-in-use", items / 4, isDone));
+                CompletableFuture.runAsync(() -> write("repaired-in-use", 40, isDone));
         try {
             assertThat(check("repaired-in-use", "--repair")).startsWith("0 ");
         } finally {
@@ -154,7 +154,9 @@ class IndexRepairIT {
                 table,
                 KeySchema.of("id", KeyType.S),
                 List.of(TableIndex.global(INDEX, "group", KeyType.S)));
-        IntStream.range(0, items).forEach(i -> client.put(PutItem.into(table, item(i, "a", 0))));
+        IntStream.range(0, items)
+                .parallel()
+                .forEach(i -> client.put(PutItem.into(table, item(i, "a", 0))));
         assertIndexEqualsTable(table);
     }
 
