@@ -87,7 +87,9 @@ class IndexFeedsTest {
         ToLongFunction<KeyRange> bytes = range -> range.start().equals(A) ? 25 : 100;
         FeedProgress going = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.of(A));
         FeedProgress done = new FeedProgress(INDEX.keyspace(), Bytes.EMPTY, Optional.empty());
-        assertThat(FeedProgress.none(INDEX.keyspace()).shareBackfilled(KeyRange.ALL, bytes))
+        assertThat(
+                        FeedProgress.ofNewIndex(INDEX.keyspace(), 0)
+                                .shareBackfilled(KeyRange.ALL, bytes))
                 .isZero();
         assertThat(going.shareBackfilled(KeyRange.ALL, bytes)).isEqualTo(0.75);
         assertThat(going.shareBackfilled(LOW, bytes)).isOne();
@@ -104,7 +106,7 @@ class IndexFeedsTest {
                         false,
                         List.of(mutation),
                         replica.store::get);
-        replica.log(noted);
+        replica.log(noted, version);
         return noted.stream()
                 .flatMap(each ->
                         each instanceof Mutation.Put(Bytes key, Bytes value)
@@ -153,6 +155,64 @@ class IndexFeedsTest {
         put(item("red", "2", "x")).forEach(next::add);
         assertThat(next.puts()).extracting(IndexEntry::key).containsExactly(entry("red"));
         assertThat(next.deletes()).isEmpty();
+    }
+
+    /// @return the records of a repair that names an entry
+    private List<ChangeRecord> repair(Bytes entry) {
+        List<Mutation> records =
+                IndexRepairs.records(
+                        replica.state.asOf(++version),
+                        TABLE,
+                        INDEX.keyspace(),
+                        List.of(new IndexRepairs.Repair(A, entry)));
+        replica.log(records, version);
+        return records.stream()
+                .map(Mutation.Put.class::cast)
+                .map(put -> ChangeRecord.decode(put.key(), put.value()))
+                .toList();
+    }
+
+    private FeedRound round(List<ChangeRecord> records) {
+        FeedRound round = new FeedRound(RULES, INDEX, replica.store::get);
+        records.forEach(round::add);
+        return round;
+    }
+
+    @Test
+    void repairDoesNotBringBackAnItemThatWasDeletedMeanwhile() {
+        put(item("red", "1", "x"));
+        List<ChangeRecord> repair = repair(Bytes.EMPTY);
+        assertThat(round(repair).puts()).extracting(IndexEntry::key).containsExactly(entry("red"));
+
+        write(new Mutation.Delete(Space.ITEM.key(A)));
+        assertThat(round(repair).puts()).isEmpty();
+    }
+
+    @Test
+    void repairKeepsAnObsoleteEntryThatAWriteHasMadeCurrent() {
+        put(item("red", "1", "x"));
+        List<ChangeRecord> repair = repair(entry("blue"));
+        assertThat(round(repair).deletes()).containsExactly(entry("blue"));
+
+        put(item("blue", "2", "x"));
+        assertThat(round(repair).puts()).extracting(IndexEntry::key).containsExactly(entry("blue"));
+        assertThat(round(repair).deletes()).isEmpty();
+    }
+
+    @Test
+    void repairLogsNothingForAnItemThatASplitHasMovedAway() {
+        replica.log(
+                Splits.split(
+                        replica.state, Epoch.FIRST, A, new PartitionId(7), MemoryReplica.PEERS));
+        assertThat(repair(Bytes.EMPTY)).isEmpty();
+    }
+
+    @Test
+    void positionAheadOfThePartitionsVersionIsNotStored() {
+        put(item("red", "1", "x"));
+        FeedProgress ahead = FeedProgress.ofNewIndex(INDEX.keyspace(), version + 1);
+        assertThat(IndexFeeds.advance(replica.state, Epoch.FIRST, TABLE, ahead, replica.store::get))
+                .isEmpty();
     }
 
     private boolean step(KeyRange source, long session, long number) {
