@@ -90,8 +90,7 @@ class BackupAndReplicaCommandsIT {
         assertThat(run(HOME, "backup restore nightly").err())
                 .contains("--to", "TABLE_ALREADY_EXISTS");
 
-        assertThat(ok(OTHER, "backup restore --all --name nightly"))
-                .contains("into Users: 1 items");
+        assertThat(ok(OTHER, "backup restore --all --name nightly")).contains("into Users: 1 item");
         assertThat(ok(OTHER, "item get Users ada --strong")).contains("London");
         assertThat(ok(OTHER, "table describe Users")).contains("by-city");
         assertThat(run(OTHER, "backup restore --all --name nightly").err())
@@ -132,7 +131,7 @@ class BackupAndReplicaCommandsIT {
                                 () -> window.matcher(ok(HOME, "table describe Orders")),
                                 Matcher::find);
         String source = "--table Orders --at " + found.group(1);
-        assertThat(ok(HOME, "backup restore " + source + " --to Earlier")).contains("1 items");
+        assertThat(ok(HOME, "backup restore " + source + " --to Earlier")).contains("1 item");
         ok(HOME, "item put Orders user=ada n=1 total=0");
         ok(HOME, "item put Orders user=ada n=2");
 
@@ -163,7 +162,7 @@ class BackupAndReplicaCommandsIT {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     assertThat(ok(HOME, "item get Carts a --strong")).contains("second");
-                    assertThat(ok(HOME, "table replica check Carts")).contains("1 items equal");
+                    assertThat(ok(HOME, "table replica check Carts")).contains("1 item equal");
                     assertThat(ok(HOME, "table describe Carts"))
                             .containsPattern("replica eu-west-1 +ACTIVE, lag \\d+ ms, 0 conflicts");
                 });
@@ -189,7 +188,7 @@ class BackupAndReplicaCommandsIT {
                                     "remedy: delete index by-number");
                     assertThat(ok(OTHER, "table replica list Parts --json"))
                             .contains("rejectedSettings", "index/by-text");
-                    assertThat(ok(OTHER, "table replica check Parts")).contains("1 items equal");
+                    assertThat(ok(OTHER, "table replica check Parts")).contains("1 item equal");
                 });
 
         ok(OTHER, "index delete Parts by-number");

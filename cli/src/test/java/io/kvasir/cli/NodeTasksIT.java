@@ -59,7 +59,7 @@ class NodeTasksIT extends OperatorTasks {
         CompletableFuture<Ran> raising = inBackground("cluster replication-factor 3");
         await().atMost(WAIT)
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> leader.logTail().contains("1 replicas of 3"));
+                .until(() -> leader.logTail().contains("1 replica of 3"));
         leader.kill();
         assertThat(raising.get().status()).as("%s", raising.get()).isZero();
         leader.start();

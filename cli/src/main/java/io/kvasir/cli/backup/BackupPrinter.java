@@ -5,6 +5,7 @@ import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Progress;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.model.Plural;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.CopyProgress;
 import io.kvasir.proto.v1.Restore;
@@ -68,8 +69,7 @@ record BackupPrinter(Screen screen, Output output) {
                                     "restored "
                                             + subject
                                             + ": "
-                                            + restore.getProgress().getItems()
-                                            + " items";
+                                            + Plural.of(restore.getProgress().getItems(), "item");
                             case FAILED -> "failed to restore " + subject;
                             default -> "restoring " + subject + ": " + shown(restore.getProgress());
                         });

@@ -1,6 +1,7 @@
 package io.kvasir.cli.backup;
 
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.model.Plural;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.Restore;
@@ -18,8 +19,8 @@ public final class RecoveryOutput {
                         "recovery",
                         status.getEnabled()
                                 ? "on, "
-                                        + status.getDays()
-                                        + " days, in archive "
+                                        + Plural.of(status.getDays(), "day")
+                                        + ", in archive "
                                         + status.getArchive()
                                 : "off"));
         List<RecoveryWindow> windows = status.getWindowsList();

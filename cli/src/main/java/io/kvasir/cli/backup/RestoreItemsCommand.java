@@ -9,6 +9,7 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Backups;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -213,8 +214,8 @@ public final class RestoreItemsCommand implements Callable<Integer> {
                         "compared with "
                                 + time
                                 + ": "
-                                + unchanged
-                                + " items unchanged, "
+                                + Plural.of(unchanged, "item")
+                                + " unchanged, "
                                 + differing
                                 + " different"
                                 + (differing == 0 ? "" : next));

@@ -11,6 +11,7 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.ProgressDisplay;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.json.Json;
 import java.io.IOException;
@@ -130,12 +131,12 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
             screen.out()
                     .printf(
                             Locale.ROOT,
-                            "verified %d backups and the recovery data of %d tables (%d data objects, %s): %s%n",
-                            report.backups(),
-                            report.tables(),
-                            report.objects(),
+                            "verified %s and the recovery data of %s (%s, %s): %s%n",
+                            Plural.of(report.backups(), "backup"),
+                            Plural.of(report.tables(), "table"),
+                            Plural.of(report.objects(), "data object"),
                             Figures.bytes(report.bytes()),
-                            isIntact ? "intact" : report.problems().size() + " problems");
+                            isIntact ? "intact" : Plural.of(report.problems().size(), "problem"));
         }
         if (isEmpty) {
             screen.err().println("error: the location holds no backups and no recovery data");

@@ -3,6 +3,7 @@ package io.kvasir.cli.certificate;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ public final class CertificatesCommand {
                     int days) {
         try {
             Path created = CertificateAuthority.create(directory, validity(days)).certificate();
-            screen.out().printf("Created %s, valid for %d days.%n", created, days);
+            screen.out().printf("Created %s, valid for %s.%n", created, Plural.of(days, "day"));
             screen.out()
                     .printf(
                             "Keep %s secret: no server or client needs it.%n",
@@ -100,8 +101,8 @@ public final class CertificatesCommand {
                             .issue(name, role, hosts == null ? List.of() : hosts, validity(days));
             screen.out()
                     .printf(
-                            "Issued %s and %s, valid for %d days.%n",
-                            issued.certificate(), issued.key(), days);
+                            "Issued %s and %s, valid for %s.%n",
+                            issued.certificate(), issued.key(), Plural.of(days, "day"));
             return 0;
         } catch (IllegalArgumentException invalid) {
             throw new InvalidArgumentException(String.valueOf(invalid.getMessage()));

@@ -8,6 +8,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.proto.v1.DescribeClusterResponse;
@@ -155,10 +156,10 @@ public final class ClusterCommand {
         }
         screen.out()
                 .println(
-                        cluster.getPartitionsCount()
-                                + " partitions, "
-                                + cluster.getTablesCount()
-                                + " tables, map version "
+                        Plural.of(cluster.getPartitionsCount(), "partition")
+                                + ", "
+                                + Plural.of(cluster.getTablesCount(), "table")
+                                + ", map version "
                                 + cluster.getMapVersion());
         screen.out().println(level(cluster));
         printTls(cluster);
@@ -215,7 +216,9 @@ public final class ClusterCommand {
         return alive
                 + draining
                 + (node.getMaintenanceUntilMs() > 0 ? ", in maintenance" : "")
-                + (scarce ? ", memory for " + node.getReplicasRoom() + " more replicas" : "");
+                + (scarce
+                        ? ", memory for " + Plural.of(node.getReplicasRoom(), "more replica")
+                        : "");
     }
 
     private static Json json(

@@ -10,6 +10,7 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.table.KeyArgument;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
@@ -107,11 +108,11 @@ public final class RecoverClusterCommand implements Callable<Integer> {
 
     private static void print(RecoverClusterResponse result, PrintStream out) {
         out.printf(
-                "cluster %s: %d nodes, %d partitions, %d tables%n",
+                "cluster %s: %s, %s, %s%n",
                 result.getClusterId(),
-                result.getNodes(),
-                result.getPartitions(),
-                result.getTables());
+                Plural.of(result.getNodes(), "node"),
+                Plural.of(result.getPartitions(), "partition"),
+                Plural.of(result.getTables(), "table"));
         result.getNotesList().forEach(note -> out.println("note: " + note));
         result.getRisksList().forEach(risk -> out.println("risk: " + risk));
         if (result.getRecovered()) {

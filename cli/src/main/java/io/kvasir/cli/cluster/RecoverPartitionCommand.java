@@ -4,6 +4,7 @@ import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.DamagedRange;
 import io.kvasir.proto.v1.PartitionRecovery;
@@ -135,10 +136,13 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
         out.println(
                 salvage.getStoreLost()
                         ? "  it is damaged: ALL items are lost, except those in its log"
-                        : "  it is damaged: about %d records and %d log entries are unreadable, and the rest is salvaged"
+                        : "  it is damaged: about %s and %s are unreadable, and the rest is salvaged"
                                 .formatted(
-                                        salvage.getUnreadableRecords(),
-                                        salvage.getUnreadableLogEntries()));
+                                        Plural.of(salvage.getUnreadableRecords(), "record"),
+                                        Plural.of(
+                                                salvage.getUnreadableLogEntries(),
+                                                "log entry",
+                                                "log entries")));
         salvage.getLaggingNodesList()
                 .forEach(node ->
                         out.println(

@@ -13,6 +13,7 @@ import io.kvasir.client.Scan;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.engines.index.IndexView;
+import io.kvasir.model.Plural;
 import io.kvasir.model.item.Item;
 import java.io.IOException;
 import java.time.Duration;
@@ -127,10 +128,7 @@ public final class ViolationsCommand implements Callable<Integer> {
                                     violation.reason)));
             screen.out().print(rows.rendered(screen.columns()));
         }
-        screen.out()
-                .printf(
-                        "%s: %,d %s passed over%n",
-                        name, violations.count, violations.count == 1 ? "item" : "items");
+        screen.out().printf("%s: %s passed over%n", name, Plural.grouped(violations.count, "item"));
     }
 
     private void write(JsonGenerator json, String name, Violations violations) throws IOException {

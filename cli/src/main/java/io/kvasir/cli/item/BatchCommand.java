@@ -9,6 +9,7 @@ import io.kvasir.client.BatchGetResult;
 import io.kvasir.client.BatchWrite;
 import io.kvasir.client.BatchWriteResult;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.model.Plural;
 import io.kvasir.model.item.Item;
 import java.io.IOException;
 import java.util.List;
@@ -68,8 +69,8 @@ public final class BatchCommand implements Callable<Integer> {
                         screen.err()
                                 .println(
                                         "not read: "
-                                                + keys.keys().size()
-                                                + " items of "
+                                                + Plural.of(keys.keys().size(), "item")
+                                                + " of "
                                                 + keys.table()));
         return found.unprocessed().isEmpty() ? 0 : STATUS_UNREAD;
     }

@@ -1,6 +1,7 @@
 package io.kvasir.cli.option;
 
 import io.kvasir.cli.option.ClientSecurity.Part;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,11 +121,11 @@ public final class Contexts {
         }
         if (words.length != positional + parts.size()) {
             throw new InvalidArgumentException(
-                    ("%s has a line of %d fields that starts with '%s'; expected a name"
+                    ("%s has a line of %s that starts with '%s'; expected a name"
                                     + " and addresses, optionally followed by a DynamoDB"
                                     + " endpoint, an"
                                     + " access key ID and its secret, and by TLS settings")
-                            .formatted(source, words.length, words[0]));
+                            .formatted(source, Plural.of(words.length, "field"), words[0]));
         }
         boolean isCurrent = words[0].startsWith("*");
         String name = isCurrent ? words[0].substring(1) : words[0];

@@ -7,6 +7,7 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.ReplyInfo;
 import io.kvasir.client.SearchResult;
+import io.kvasir.model.Plural;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.proto.ItemCodec;
@@ -75,8 +76,8 @@ public final class Output {
             if (shown < names.size()) {
                 screen.err()
                         .println(
-                                (names.size() - shown)
-                                        + " more columns: use --json to show all, or"
+                                Plural.of(names.size() - shown, "more column")
+                                        + ": use --json to show all, or"
                                         + " --attributes to select");
             }
         }
@@ -111,8 +112,8 @@ public final class Output {
         screen.out().print(table.rendered(screen.columns()));
         screen.err()
                 .println(
-                        result.matches().size()
-                                + " items of "
+                        Plural.of(result.matches().size(), "item")
+                                + " of "
                                 + result.scannedCount()
                                 + " read"
                                 + staleness(result.info()));
@@ -142,8 +143,7 @@ public final class Output {
 
     private static String summary(PageResult page) {
         String counts =
-                page.count()
-                        + " items"
+                Plural.of(page.count(), "item")
                         + (page.scannedCount() == page.count()
                                 ? ""
                                 : " of " + page.scannedCount() + " read")

@@ -6,6 +6,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.IndexSettings;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableDescription;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.AutoScaling;
 import io.kvasir.model.table.Capacity;
@@ -144,8 +145,8 @@ public final class AutoscaleCommand implements Callable<Integer> {
                 BigDecimal.valueOf(scaling.targetPercent()).stripTrailingZeros().toPlainString();
         return row.kind
                 + ": "
-                + row.units
-                + " units, auto scaling "
+                + Plural.of(row.units, "unit")
+                + ", auto scaling "
                 + (scaling.isEnabled()
                         ? "from "
                                 + scaling.unitsMin()

@@ -4,6 +4,7 @@ import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.model.Plural;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ThroughputCodec;
 import io.kvasir.proto.v1.HotKey;
@@ -37,7 +38,8 @@ final class HotKeysOutput {
 
     private static String text(String outcome, HotKeyRanking ranking, long seconds, int columns) {
         long total = ranking.getRequests();
-        String heading = total + " requests " + outcome + " in the last " + seconds + " s";
+        String heading =
+                Plural.of(total, "request") + " " + outcome + " in the last " + seconds + " s";
         if (ranking.getPartitionKeysCount() == 0) {
             return heading + (total == 0 ? "\n" : "; no key is hot\n");
         }

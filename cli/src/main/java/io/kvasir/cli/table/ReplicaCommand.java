@@ -13,6 +13,7 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableNotFoundException;
 import io.kvasir.client.TableReplicas;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.CheckReplicasResponse;
@@ -296,9 +297,9 @@ public final class ReplicaCommand {
         screen.out()
                 .printf(
                         Locale.ROOT,
-                        "compared %s: %d items equal, %d in flight, %d different%n",
+                        "compared %s: %s equal, %d in flight, %d different%n",
                         String.join(", ", result.getRegionsList()),
-                        result.getEqual(),
+                        Plural.of(result.getEqual(), "item"),
                         result.getInFlight(),
                         result.getDifferent());
     }

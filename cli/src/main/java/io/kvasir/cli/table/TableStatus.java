@@ -6,6 +6,7 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableDescription;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RejectedSetting;
@@ -69,7 +70,7 @@ record TableStatus(
                 + (replica.getLocal() ? ", this region" : "")
                 + (replica.hasLagMs() ? ", lag " + replica.getLagMs() + " ms" : "")
                 + (replica.hasLagMs() || replica.getConflicts() > 0
-                        ? ", " + replica.getConflicts() + " conflicts"
+                        ? ", " + Plural.of(replica.getConflicts(), "conflict")
                         : "")
                 + (replica.hasScanPercent()
                         ? ", catching up " + replica.getScanPercent() + "%"

@@ -9,6 +9,7 @@ import io.kvasir.client.BatchWrite.Write;
 import io.kvasir.client.BatchWriteResult.Unprocessed;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Scan;
+import io.kvasir.model.Plural;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
@@ -73,7 +74,7 @@ public final class TruncateCommand implements Callable<Integer> {
                         return deleted;
                     });
         }
-        screen.out().println("deleted " + deleted + " items of " + table);
+        screen.out().println("deleted " + Plural.of(deleted.get(), "item") + " of " + table);
         return 0;
     }
 

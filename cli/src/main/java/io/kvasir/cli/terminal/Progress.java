@@ -1,5 +1,6 @@
 package io.kvasir.cli.terminal;
 
+import io.kvasir.model.Plural;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -14,7 +15,8 @@ public record Progress(long items, long bytes, long bytesTotal, Duration elapsed
 
     /// Such as `[███████···] 71% 12,345 items 3,210/s 0:04 left`.
     public String rendered() {
-        String rate = String.format(Locale.ROOT, "%,d items  %,d/s", items, perSecond());
+        String rate =
+                String.format(Locale.ROOT, "%s  %,d/s", Plural.grouped(items, "item"), perSecond());
         if (bytesTotal <= 0) {
             return rate;
         }

@@ -1,5 +1,6 @@
 package io.kvasir.cli.terminal;
 
+import io.kvasir.model.Plural;
 import io.kvasir.proto.v1.ServerProgress;
 import java.util.List;
 
@@ -14,8 +15,9 @@ public final class Rollout {
         if (!servers.isEmpty()) {
             screen.err()
                     .printf(
-                            "%d of %d servers are up to date%n",
-                            servers.size() - behind.size(), servers.size());
+                            "%d of %s up to date%n",
+                            servers.size() - behind.size(),
+                            Plural.of(servers.size(), "server is", "servers are"));
         }
         for (ServerProgress each : behind) {
             screen.warn(

@@ -13,6 +13,7 @@ import io.kvasir.client.Consistency;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Scan;
 import io.kvasir.engines.transfer.CsvExport;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import io.kvasir.replication.disk.DurableFiles;
@@ -153,7 +154,7 @@ public final class ExportCommand implements Callable<Integer> {
             throw e;
         }
         DurableFiles.rename(part, target);
-        screen.err().println("exported " + items + " items to " + target);
+        screen.err().println("exported " + Plural.of(items, "item") + " to " + target);
         if (!isCsv() && OTHER_FORMAT.matcher(uncompressedName()).matches()) {
             screen.warn(target + " contains JSON Lines, despite its name");
         }

@@ -9,6 +9,7 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.engines.trigger.FailedChange;
 import io.kvasir.engines.trigger.FailedChanges;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.util.List;
@@ -86,9 +87,8 @@ public final class FailedCommand implements Callable<Integer> {
         }
         screen.out()
                 .printf(
-                        "%,d %s %s%n",
-                        changes.size(),
-                        changes.size() == 1 ? "change" : "changes",
+                        "%s %s%n",
+                        Plural.grouped(changes.size(), "change"),
                         retry ? "given back" : "set aside");
         if (changes.size() == SHOWN_MAX) {
             screen.out().println("There may be more.");

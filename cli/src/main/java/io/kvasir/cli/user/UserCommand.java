@@ -17,6 +17,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -248,8 +249,9 @@ public final class UserCommand {
                         warnOfPolicies("role " + role.name(), role.policies(), role.subjectKeys()));
         screen.out()
                 .printf(
-                        "the cluster holds %d users and %d roles%n",
-                        result.all().size(), result.roles().all().size());
+                        "the cluster holds %s and %s%n",
+                        Plural.of(result.all().size(), "user"),
+                        Plural.of(result.roles().all().size(), "role"));
         return 0;
     }
 

@@ -5,6 +5,7 @@ import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.operation.ClusterOperation.Kind;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -149,7 +150,10 @@ record ReplicaChanges(ClusterSnapshot snapshot, int factor, Instant now) {
                         Kind.DRAIN,
                         node.toString(),
                         "holds nothing",
-                        held + " replicas remain, " + assigned + " not yet scheduled to move",
+                        Plural.of(held, "replica remains", "replicas remain")
+                                + ", "
+                                + assigned
+                                + " not yet scheduled to move",
                         now,
                         Optional.empty(),
                         0,

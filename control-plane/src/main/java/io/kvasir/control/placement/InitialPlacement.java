@@ -8,6 +8,7 @@ import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Command.NewPartition;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.ReplicaId;
@@ -54,8 +55,8 @@ final class InitialPlacement {
             draft.reject(
                     "cluster",
                     "first partitions",
-                    nodes.size()
-                            + " nodes are alive; the first partitions are created once that number reaches "
+                    Plural.of(nodes.size(), "node is", "nodes are")
+                            + " alive; the first partitions are created once that number reaches "
                             + limits.initialNodes());
             return;
         }
@@ -74,7 +75,8 @@ final class InitialPlacement {
         draft.add(
                 new PlannedCommand(
                         new Command.CreatePartitions(partitions, overview.snapshot().now()),
-                        nodes.size() + " nodes are alive and there is no partition yet"));
+                        Plural.of(nodes.size(), "node is", "nodes are")
+                                + " alive and there is no partition yet"));
     }
 
     /// Keeps ties from always going to the node whose name sorts first.

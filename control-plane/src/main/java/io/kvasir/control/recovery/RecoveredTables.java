@@ -1,6 +1,7 @@
 package io.kvasir.control.recovery;
 
 import io.kvasir.control.state.StateRecord;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.KeyCandidates;
@@ -183,10 +184,12 @@ final class RecoveredTables {
                         : String.join(",", rules(keyspace).getKeyAttributesList());
         // Only leaders count items.
         long count = items.getOrDefault(keyspace, 0L);
-        return "keyspace %s (%s items%s) belongs to no table of the map; pass an old control plane's data directory as --map, or --adopt it"
+        return "keyspace %s (%s%s) belongs to no table of the map; pass an old control plane's data directory as --map, or --adopt it"
                 .formatted(
                         new KeyspaceId(keyspace),
-                        count == 0 && sample.getItems() > 0 ? "some" : count,
+                        count == 0 && sample.getItems() > 0
+                                ? "some items"
+                                : Plural.of(count, "item"),
                         key.isEmpty() ? "" : ", key " + key);
     }
 

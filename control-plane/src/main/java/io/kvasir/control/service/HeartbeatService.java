@@ -11,6 +11,7 @@ import io.kvasir.control.reconcile.Assignment;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.error.ErrorCode;
@@ -166,8 +167,8 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
             throw rejected(
                     node,
                     "it holds "
-                            + report.replicas().size()
-                            + " replicas but was never a member of cluster "
+                            + Plural.of(report.replicas().size(), "replica")
+                            + " but was never a member of cluster "
                             + own
                             + "; check its control-planes setting");
         }

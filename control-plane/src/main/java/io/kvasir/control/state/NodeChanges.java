@@ -2,6 +2,7 @@ package io.kvasir.control.state;
 
 import io.kvasir.control.state.StateRecord.NodeMarked;
 import io.kvasir.control.state.StateRecord.NodeRemoved;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.HealthReports;
@@ -40,8 +41,8 @@ final class NodeChanges {
                         "node "
                                 + remove.node()
                                 + " is still assigned "
-                                + replicas
-                                + " replicas; drain it first")
+                                + Plural.of(replicas, "replica")
+                                + "; drain it first")
                 : Evaluation.done(new NodeRemoved(remove.node()));
     }
 

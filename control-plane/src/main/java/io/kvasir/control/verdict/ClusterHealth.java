@@ -11,6 +11,7 @@ import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StreamGap;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.control.state.TableTrait;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
@@ -60,8 +61,8 @@ public final class ClusterHealth {
                             "no-partitions",
                             "the control plane has no partitions",
                             "start "
-                                    + limits.initialNodes()
-                                    + " nodes for a new cluster, or run `kvasir cluster recover` if the control plane has lost its state"));
+                                    + Plural.of(limits.initialNodes(), "node")
+                                    + " for a new cluster, or run `kvasir cluster recover` if the control plane has lost its state"));
         } else {
             health.checkPartitions();
             DamagedPartitions.problem(snapshot).ifPresent(health.problems::add);

@@ -1,6 +1,7 @@
 package io.kvasir.control.verdict;
 
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -50,8 +51,8 @@ public final class StopWaits {
             return Optional.of(reason.orElse("leaderships to move: " + leads));
         }
         String stuck =
-                "not safe to stop %s: no node has taken any of its %d leaderships for %d s; see `kvasir cluster health`"
-                        .formatted(node, leads, STALL_MAX.toSeconds());
+                "not safe to stop %s: no node has taken any of its %s for %d s; see `kvasir cluster health`"
+                        .formatted(node, Plural.of(leads, "leadership"), STALL_MAX.toSeconds());
         throw new RequestFailedException(
                 ErrorCode.PRECONDITION_FAILED,
                 "%s. It stays in maintenance: repeat the command, or run `kvasir node end-maintenance %s`"

@@ -48,7 +48,7 @@ class MaintenancePlacementTest {
         assertThat(plan.actions())
                 .as("moves-max")
                 .hasSize(8)
-                .allMatch(action -> action.reason().startsWith("1 replicas of 3"));
+                .allMatch(action -> action.reason().startsWith("1 replica of 3"));
         assertThat(plan.underReplicated()).isEqualTo(20);
         assertThat(StateCodec.snapshot(StateCodec.snapshot(cluster.state())).replicationFactor())
                 .isEqualTo(3);

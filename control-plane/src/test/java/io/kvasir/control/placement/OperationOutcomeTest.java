@@ -86,7 +86,7 @@ class OperationOutcomeTest {
         cluster.submit(cluster.plan(64));
         require(
                 "REPAIR: n3 is receiving a snapshot",
-                "DRAIN: 1 replicas remain, 0 not yet scheduled to move");
+                "DRAIN: 1 replica remains, 0 not yet scheduled to move");
         cluster.members(0, 1, 3);
         require("DRAIN: done", "REPAIR: done");
     }
@@ -94,7 +94,7 @@ class OperationOutcomeTest {
     @Test
     void canceledDrainIsGivenUp() {
         cluster.submit(new Command.MarkNode(cluster.node(2), true));
-        require("DRAIN: 1 replicas remain, 1 not yet scheduled to move");
+        require("DRAIN: 1 replica remains, 1 not yet scheduled to move");
         cluster.submit(new Command.MarkNode(cluster.node(2), false));
         require("DRAIN: given up");
     }

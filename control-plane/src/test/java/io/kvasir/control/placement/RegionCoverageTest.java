@@ -65,7 +65,7 @@ class RegionCoverageTest {
     void regionThatIsDownKeepsTheTableAndReportsAnError() {
         cluster.silence(2);
         assertThat(status("b").missingPercent()).isZero();
-        assertThat(status("b").error()).contains("behind in 1 of 1 partitions");
+        assertThat(status("b").error()).contains("behind in 1 of 1 partition");
 
         cluster.silence(3);
         assertThat(status("b").missingPercent()).isZero();

@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Plural;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
@@ -79,8 +80,8 @@ final class CatchUpProbe implements Page.Source {
         OptionalInt lacking = underReplicated.get();
         if (!behind.isEmpty()) {
             return Optional.of(
-                    behind.size()
-                            + " replicas have not caught up yet, among them "
+                    Plural.of(behind.size(), "replica has", "replicas have")
+                            + " not caught up yet, among them "
                             + behind.keySet().stream().limit(NAMED_MAX).toList());
         }
         if (lacking.isEmpty()) {
@@ -89,7 +90,12 @@ final class CatchUpProbe implements Page.Source {
         isBack = lacking.getAsInt() == 0;
         return isBack
                 ? Optional.empty()
-                : Optional.of(lacking.getAsInt() + " partitions of the cluster lack replicas");
+                : Optional.of(
+                        Plural.of(
+                                        lacking.getAsInt(),
+                                        "partition of the cluster lacks",
+                                        "partitions of the cluster lack")
+                                + " replicas");
     }
 
     /// Corrupt, removed and learner replicas pass: they are counted as under-replication instead.

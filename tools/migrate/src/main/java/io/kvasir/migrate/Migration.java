@@ -6,6 +6,7 @@ import io.kvasir.cli.terminal.Figures;
 import io.kvasir.client.TableAlreadyExistsException;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableNotFoundException;
+import io.kvasir.model.Plural;
 import io.kvasir.model.table.StreamView;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,9 +121,9 @@ final class Migration implements AutoCloseable {
                         long items = replicator.copy(source.description().itemCount());
                         state.save(Map.of(PHASE, Phase.FOLLOWING));
                         print(
-                                "copied %,d items in %s"
+                                "copied %s in %s"
                                         .formatted(
-                                                items,
+                                                Plural.grouped(items, "item"),
                                                 Figures.millis(
                                                         (System.nanoTime() - start) / 1_000_000)));
                     }

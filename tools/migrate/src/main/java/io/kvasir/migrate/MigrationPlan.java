@@ -5,6 +5,7 @@ import static java.lang.Boolean.TRUE;
 import io.kvasir.cli.terminal.Figures;
 import io.kvasir.cli.terminal.Progress;
 import io.kvasir.client.TableIndex;
+import io.kvasir.model.Plural;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ record MigrationPlan(SourceTable source, DynamoDbClient client, MigrateOptions o
         long itemUnits = (long) DynamoDbTable.units(source.itemBytes());
         long verifyUnits = scanUnits + table.itemCount() * itemUnits;
         return """
-        about %,d items, %s
+        about %s, %s
           source: %s
           the Kvasir table %s
           key: %s
@@ -48,7 +49,7 @@ record MigrationPlan(SourceTable source, DynamoDbClient client, MigrateOptions o
           problems: %s\
         """
                 .formatted(
-                        table.itemCount(),
+                        Plural.grouped(table.itemCount(), "item"),
                         Figures.bytes(table.tableSizeBytes()),
                         table.tableArn(),
                         destination,

@@ -1,6 +1,7 @@
 package io.kvasir.migrate;
 
 import io.kvasir.cli.terminal.Progress;
+import io.kvasir.model.Plural;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -165,7 +166,9 @@ final class StreamReader {
         Instant now = Instant.now();
         Duration lag = Duration.between(appliedUpTo, now);
         String gap = state.gaps().isEmpty() ? "" : ", GAP: run `migrate verify --repair`";
-        status = "%,d keys waiting, lag %s%s".formatted(backlog.keys(), Progress.clock(lag), gap);
+        status =
+                "%s waiting, lag %s%s"
+                        .formatted(Plural.grouped(backlog.keys(), "key"), Progress.clock(lag), gap);
         if (batch.keys().isEmpty() || readUpTo.plus(PAUSE_MAX).isAfter(now)) {
             // Longer pauses keep the journal's files few while a long copy holds them back.
             long millis = Math.clamp(lag.toMillis() / 100, POLL.toMillis(), PAUSE_MAX.toMillis());

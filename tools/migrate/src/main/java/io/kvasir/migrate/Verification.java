@@ -1,6 +1,7 @@
 package io.kvasir.migrate;
 
 import io.kvasir.cli.terminal.Progress;
+import io.kvasir.model.Plural;
 import io.kvasir.model.item.AttributeValue.NumberValue;
 import io.kvasir.model.item.Item;
 import java.time.Duration;
@@ -73,8 +74,12 @@ final class Verification {
         }
         String queued = repair && different.get() > 0 ? " and are queued for repair" : "";
         String summary =
-                "%,d items compared, %,d differ%s, %,d were changing"
-                        .formatted(compared.get(), different.get(), queued, changing.get());
+                "%s compared, %,d differ%s, %,d were changing"
+                        .formatted(
+                                Plural.grouped(compared.get(), "item"),
+                                different.get(),
+                                queued,
+                                changing.get());
         options.print(from.name, summary);
         return different.get() == 0;
     }

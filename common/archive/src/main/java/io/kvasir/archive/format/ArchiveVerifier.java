@@ -1,5 +1,6 @@
 package io.kvasir.archive.format;
 
+import io.kvasir.model.Plural;
 import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveFiles;
@@ -129,7 +130,8 @@ public final class ArchiveVerifier {
         int records = archive.get(file.getName(), ArchiveRecords.parser()).getRecordsCount();
         if (records != file.getRecords()) {
             throw new CorruptArchiveException(
-                    file.getName(), "has " + records + " records instead of " + file.getRecords());
+                    file.getName(),
+                    "has " + Plural.of(records, "record") + " instead of " + file.getRecords());
         }
         objects++;
         bytes += file.getStoredBytes();

@@ -5,6 +5,7 @@ import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.archive.text.TableRows;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
@@ -81,7 +82,10 @@ final class CsvItems implements RecordSource {
     private Item item(List<String> cells) {
         if (cells.size() < header.size()) {
             throw new InvalidArgumentException(
-                    "the row has " + cells.size() + " cells, but the header has " + header.size());
+                    "the row has "
+                            + Plural.of(cells.size(), "cell")
+                            + ", but the header has "
+                            + header.size());
         }
         SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>();
         for (int i = 0; i < cells.size(); i++) {

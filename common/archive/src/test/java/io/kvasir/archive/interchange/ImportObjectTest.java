@@ -81,7 +81,7 @@ class ImportObjectTest {
                                                 .getBytes(StandardCharsets.ISO_8859_1))))
                 .containsSubsequence(
                         "1: column id",
-                        "2: the row has 1 cells",
+                        "2: the row has 1 cell",
                         "3: cell 3",
                         "4: the text is not UTF-8",
                         "5: unexpected text",

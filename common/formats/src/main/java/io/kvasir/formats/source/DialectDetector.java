@@ -5,6 +5,7 @@ import io.kvasir.archive.text.TableRows;
 import io.kvasir.archive.text.TableRows.Cell;
 import io.kvasir.archive.text.TableRows.Row;
 import io.kvasir.formats.source.ImportSource.Format;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -122,9 +123,9 @@ final class DialectDetector {
                 return usual;
             }
             throw new InvalidArgumentException(
-                    "--columns names %d columns, but the first row has %d, separated by %s"
+                    "--columns names %s, but the first row has %d, separated by %s"
                                     .formatted(
-                                            columns,
+                                            Plural.of(columns, "column"),
                                             best.width(),
                                             TableLayout.nameOf(best.separator()))
                             + (best.width() < columns ? TableSource.SHORT_ROWS_ADVICE : ""));

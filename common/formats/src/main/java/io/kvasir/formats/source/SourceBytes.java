@@ -1,6 +1,7 @@
 package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.StrictGzipStream;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -106,7 +107,7 @@ final class SourceBytes implements Closeable {
         }
         String name = regular.map(Path::toString).orElse("").toLowerCase(Locale.ROOT);
         if (size < ZIP.length && (name.endsWith(".gz") || name.endsWith(".zip"))) {
-            throw new EOFException("it has only " + size + " bytes");
+            throw new EOFException("it has only " + Plural.of(size, "byte"));
         }
         return new SourceBytes(stored, stored, size, "", stored);
     }

@@ -9,6 +9,7 @@ import io.kvasir.archive.text.TableRows.Row;
 import io.kvasir.archive.text.TextEncoding;
 import io.kvasir.formats.csv.ColumnType;
 import io.kvasir.formats.source.TableLayout.Column;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -152,8 +153,8 @@ final class TableSource implements RecordSource {
         List<Cell> cells = row.cells();
         if (cells.size() < layout.columns().size() && !hasShortRows) {
             throw new InvalidArgumentException(
-                    cells.size()
-                            + " cells, but "
+                    Plural.of(cells.size(), "cell")
+                            + ", but "
                             + layout.naming()
                             + " has "
                             + layout.columns().size()

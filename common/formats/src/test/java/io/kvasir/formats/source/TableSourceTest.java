@@ -104,7 +104,7 @@ class TableSourceTest {
                 .extracting(SourceRecord.Bad::reason)
                 .satisfiesExactly(
                         number -> assertThat(number).contains("numeric", "x"),
-                        few -> assertThat(few).contains("1 cells", "line 1 has 2"),
+                        few -> assertThat(few).contains("1 cell", "line 1 has 2"),
                         many -> assertThat(many).contains("cell 3 is '9'"));
         assertThat(read.bad())
                 .extracting(SourceRecord.Bad::text)

@@ -4,6 +4,7 @@ import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.transfer.TransferRecords;
 import io.kvasir.jobs.transfer.Transfers;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -73,8 +74,8 @@ final class BulkRun {
             if (settled.getPending() > 0) {
                 outcome +=
                         "; up to "
-                                + settled.getPending()
-                                + " more items than counted may have been changed";
+                                + Plural.of(settled.getPending(), "more item")
+                                + " than counted may have been changed";
             }
             checkpoint(settled.toBuilder().setOutcome(outcome).clearDeletePosition());
         }

@@ -3,6 +3,7 @@ package io.kvasir.control.placement.plan;
 import io.kvasir.control.health.GroupReport;
 import io.kvasir.control.health.NodeHealth;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.partition.ReplicaId;
@@ -61,8 +62,8 @@ public final class RegionCoverage {
         }
         return stale == 0
                 ? ""
-                : "region %s is behind in %d of %d partitions; see `kvasir cluster health`"
-                        .formatted(region, stale, partitions.size());
+                : "region %s is behind in %d of %s; see `kvasir cluster health`"
+                        .formatted(region, stale, Plural.of(partitions.size(), "partition"));
     }
 
     /// An assigned replica becomes a member of the Raft group only once it has the data. Until a

@@ -76,10 +76,13 @@ public final class PlanExplainer {
         ReplicaRepair.plan(overview, limits, moves, new Targets(overview, draft), draft);
         report("repair", draft.finish());
         if (seen.isSettled()) {
+            int count = seen.entry().replicas().size();
             reasons.add(
-                    "repair: all "
-                            + seen.entry().replicas().size()
-                            + " replicas are present and caught up");
+                    "repair: "
+                            + (count == 1
+                                    ? "its only replica is"
+                                    : "all " + count + " replicas are")
+                            + " present and caught up");
             return;
         }
         for (ReplicaId replica : seen.entry().replicas()) {

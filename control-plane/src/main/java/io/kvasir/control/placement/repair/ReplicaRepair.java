@@ -11,6 +11,7 @@ import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.placement.plan.Targets;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
@@ -237,8 +238,8 @@ public final class ReplicaRepair {
                 new PlannedCommand(
                         new Command.ChangeReplicas(
                                 entry.id(), entry.replicas(), grown, entry.preferredLeader()),
-                        entry.replicas().size()
-                                + " replicas of "
+                        Plural.of(entry.replicas().size(), "replica")
+                                + " of "
                                 + factor
                                 + "; node "
                                 + node.id()

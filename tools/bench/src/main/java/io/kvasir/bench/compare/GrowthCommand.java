@@ -6,6 +6,7 @@ import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.servers.Targets;
 import io.kvasir.bench.servers.Variant;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -167,9 +168,9 @@ public final class GrowthCommand implements Callable<Integer> {
             screen.out()
                     .printf(
                             Locale.ROOT,
-                            "%,d items, %d partitions: %s%n",
-                            step.items(),
-                            step.partitions(),
+                            "%s, %s: %s%n",
+                            Plural.grouped(step.items(), "item"),
+                            Plural.of(step.partitions(), "partition"),
                             Report.line(step.result()));
         }
     }

@@ -2,6 +2,7 @@ package io.kvasir.bench.compare;
 
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.workload.Workload;
+import io.kvasir.model.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -96,9 +97,9 @@ record ResultTable(List<Result> results, String baseline) {
     private static String contention(Result result, double ratio) {
         return String.format(
                 Locale.ROOT,
-                "%n%s, %d callers: transfer reaches %.0f%% of the uncontended rate, %.2f%% cancelled",
+                "%n%s, %s: transfer reaches %.0f%% of the uncontended rate, %.2f%% cancelled",
                 result.series(),
-                result.concurrency(),
+                Plural.of(result.concurrency(), "caller"),
                 100 * ratio,
                 result.total().cancelledPercent());
     }

@@ -17,6 +17,7 @@ import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
+import io.kvasir.model.Plural;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,10 +179,10 @@ public final class ScaleBenchmark implements Callable<Integer> {
             samples.add(new Sample(elapsed, nodes, (double) nodes * diskReads, reads));
             screen.err()
                     .printf(
-                            "%4d s: %d nodes, %d partitions, %d reads per second%n",
+                            "%4d s: %s, %s, %d reads per second%n",
                             elapsed,
-                            nodes,
-                            client.describeCluster().getPartitionsCount(),
+                            Plural.of(nodes, "node"),
+                            Plural.of(client.describeCluster().getPartitionsCount(), "partition"),
                             Math.round(reads.operationsPerSecond()));
         }
         return samples.reversed().stream()
