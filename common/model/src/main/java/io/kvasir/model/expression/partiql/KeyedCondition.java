@@ -26,7 +26,8 @@ public record KeyedCondition(Item key, Optional<Condition> rest) {
             @Nullable String attribute = equated(term);
             if (attribute == null || !schema.isKeyAttribute(attribute)) {
                 rest.add(term);
-            } else if (key.put(attribute, operand(term)) != null) {
+            } else if (!key.computeIfAbsent(attribute, name -> operand(term))
+                    .equals(operand(term))) {
                 throw new InvalidArgumentException(
                         "Multiple conditions on same key are not supported");
             }

@@ -288,6 +288,17 @@ class StatementTest {
     }
 
     @Test
+    void aKeyConditionMayBeRepeated() {
+        var once = (Statement.Delete) parse("DELETE FROM t WHERE pk = 'a' AND sk = 1");
+        var twice =
+                (Statement.Delete)
+                        parse(
+                                "DELETE FROM t WHERE pk = 'a' AND sk = 1 AND 'a' = pk AND sk IN [1.0]");
+
+        assertThat(twice.keyed(SCHEMA)).isEqualTo(once.keyed(SCHEMA));
+    }
+
+    @Test
     void anUpdateMayBeginWithItsCondition() {
         Statement.Update update =
                 (Statement.Update)
