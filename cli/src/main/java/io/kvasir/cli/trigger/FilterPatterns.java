@@ -7,6 +7,7 @@ import io.kvasir.access.syntax.AddressRange;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
@@ -17,6 +18,14 @@ import java.util.stream.Stream;
 final class FilterPatterns {
     private static final String IGNORE_CASE = "equals-ignore-case";
     private static final Pattern WILDCARD_SYMBOL = Pattern.compile("(?s)\\\\[\\\\*]|.");
+
+    /// A part of a pattern. Its members must all match the same element of a list, but a field
+    /// counts as absent only if no element has it.
+    private interface Matcher {
+        /// @param peers all values of the record at this part's path
+        /// @return the test for one of them
+        Predicate<JsonNode> among(List<JsonNode> peers);
+    }
 
     private FilterPatterns() {}
 
@@ -34,45 +43,63 @@ final class FilterPatterns {
 
     private static Predicate<JsonNode> filter(JsonNode filter) {
         if (!filter.has("Filters")) {
-            return object(filter);
+            return whole(filter);
         }
         StrictJson.allowOnly(filter, "FilterCriteria", "Filters");
         return any(
                 StrictJson.oneOrMore(filter.path("Filters"), "Filters").stream()
                         .map(each -> StrictJson.text(each.path("Pattern"), "Pattern"))
-                        .map(text -> object(StrictJson.parse(text))));
+                        .map(text -> whole(StrictJson.parse(text))));
     }
 
-    private static Predicate<JsonNode> object(JsonNode pattern) {
+    private static Predicate<JsonNode> whole(JsonNode pattern) {
+        Matcher matcher = object(pattern);
+        return record -> matcher.among(List.of(record)).test(record);
+    }
+
+    private static Matcher object(JsonNode pattern) {
         require(pattern.isObject() && !pattern.isEmpty(), pattern, "an object with members");
-        List<Predicate<JsonNode>> members =
+        List<Matcher> members =
                 pattern.propertyStream()
                         .map(member ->
                                 StrictJson.within(
                                         member.getKey(),
                                         () -> member(member.getKey(), member.getValue())))
                         .toList();
-        return node -> members.stream().allMatch(member -> member.test(node));
+        return peers -> {
+            List<Predicate<JsonNode>> tests =
+                    members.stream().map(member -> member.among(peers)).toList();
+            return node -> tests.stream().allMatch(test -> test.test(node));
+        };
     }
 
-    private static Predicate<JsonNode> member(String name, JsonNode rule) {
+    private static Matcher member(String name, JsonNode rule) {
         require(
                 rule.isContainerNode() && !rule.isEmpty(),
                 rule,
                 "a list of values, or an object with members");
         if (name.equals("$or") && rule.isArray()) {
-            return any(rule.valueStream().map(FilterPatterns::object));
+            List<Matcher> alternatives = rule.valueStream().map(FilterPatterns::object).toList();
+            return peers -> any(alternatives.stream().map(each -> each.among(peers)));
         }
-        Predicate<JsonNode> test =
-                rule.isObject() ? object(rule) : any(rule.valueStream().map(FilterPatterns::value));
-        return node -> {
-            // As in Lambda, a list of values sees only leaves: an object counts as missing.
-            List<JsonNode> found =
-                    find(node, name).filter(each -> each.isObject() == rule.isObject()).toList();
-            return found.isEmpty()
-                    ? test.test(MissingNode.getInstance())
-                    : found.stream().anyMatch(test);
+        Matcher inner = rule.isObject() ? object(rule) : leaf(rule);
+        // As in Lambda, a list of values sees only leaves: an object counts as missing.
+        Function<JsonNode, Stream<JsonNode>> children =
+                node -> find(node, name).filter(each -> each.isObject() == rule.isObject());
+        return peers -> {
+            Predicate<JsonNode> test = inner.among(peers.stream().flatMap(children).toList());
+            return node -> {
+                List<JsonNode> found = children.apply(node).toList();
+                return found.isEmpty()
+                        ? test.test(MissingNode.getInstance())
+                        : found.stream().anyMatch(test);
+            };
         };
+    }
+
+    private static Matcher leaf(JsonNode values) {
+        Predicate<JsonNode> test = any(values.valueStream().map(FilterPatterns::value));
+        return peers -> peers.isEmpty() ? test : test.and(node -> !node.isMissingNode());
     }
 
     /// The values at a path, whose dots may separate names. An array stands for its elements.

@@ -16,7 +16,7 @@ class FilterPatternsTest {
             StrictJson.parse(
                     """
                     {"name": "Bolt*M8", "size": 5, "n": "7", "none": null, "ip": "10.0.0.7", "tags": ["a", "b"],
-                     "image": {"x.y": {"BOOL": true}, "L": [{"k": 1, "v": 2}, {"k": 3, "v": 4}]}}
+                     "image": {"x.y": {"BOOL": true}, "L": [{"k": 1, "v": 2}, {"k": 3, "v": 4, "w": {"S": "x"}}]}}
                     """);
 
     @ParameterizedTest
@@ -30,6 +30,9 @@ class FilterPatternsTest {
                     {"image.x.y":{"BOOL":[true]}}                         | {"image":{"x.y":{"BOOL":["true"]}}}
                     {"image":{"L":{"k":[3],"v":[4]}}}                     | {"image":{"L":{"k":[1],"v":[4]}}}
                     {"absent":{"S":[{"exists":false}]}}                   | {"none":[{"exists":false}]}
+                    {"image":{"L":{"z":[{"exists":false}]}}}              | {"image":{"L":{"w":{"S":[{"exists":false}]}}}}
+                    {"image.L":{"k":[1],"z":[{"exists":false}]}}          | {"image.L":{"k":[1],"w.S":[{"exists":false}]}}
+                    {"image.L":{"w.S":[{"exists":false},"x"]}}            | {"image.L":{"$or":[{"k":[9]},{"w.S":[{"exists":false}]}]}}
                     {"tags":[{"exists":true}]}                            | {"image":[{"exists":true}]}
                     {"name":[{"prefix":{"equals-ignore-case":"bo"}}]}     | {"name":[{"prefix":"bo"}]}
                     {"name":[{"suffix":"M8"}]}                            | {"name":[{"suffix":"a Bolt*M8"}]}
