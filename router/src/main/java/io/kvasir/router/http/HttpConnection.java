@@ -4,7 +4,6 @@ import io.kvasir.model.Bytes;
 import io.kvasir.router.limit.UnsentResponses;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -62,6 +61,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean responding;
     private boolean ending;
 
+    /// Whether a request was rejected unread. What follows it is ignored.
+    private boolean rejected;
+
     HttpConnection(HttpHandler handler, int bodyBytesMax, UnsentResponses unsent) {
         this.unsent = unsent;
         this.handler = handler;
@@ -70,6 +72,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     protected void channelRead0(ChannelHandlerContext on, FullHttpRequest request) {
+        if (rejected) {
+            return;
+        }
         if (request.decoderResult().isFailure()) {
             int status = status(request.decoderResult().cause());
             reject(on, new HttpReply(status, new LinkedHashMap<>(), Bytes.EMPTY));
@@ -97,13 +102,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /// response while an earlier request is in flight: the client would attribute it to that
     /// request.
     private void reject(ChannelHandlerContext on, HttpReply reply) {
+        if (rejected) {
+            return;
+        }
+        rejected = true;
         if (responding) {
             var _ = on.close();
             return;
         }
         responding = true;
         on.writeAndFlush(new Http1Reply(reply, false, true))
-                .addListener(ChannelFutureListener.CLOSE);
+                .addListener(_ -> LingeringClose.begin(on.channel()));
     }
 
     private static HttpRequest read(FullHttpRequest request, Channel channel) {

@@ -16,6 +16,8 @@ import java.util.SequencedMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NettyHttpServerTest {
     private final ManualServer server = new ManualServer();
@@ -92,6 +94,24 @@ class NettyHttpServerTest {
     @Test
     void rejectsExpectContinueForOversizedBody() throws Exception {
         send(tooLong("expect: 100-continue\r\n"));
+        assertThat(rest()).startsWith("HTTP/1.1 413 ");
+        assertThat(server.hasNone()).isTrue();
+    }
+
+    /// Most clients read the response only after they have sent the whole request.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rejectsOversizedBodyWithoutResettingTheConnection(boolean isChunked) throws Exception {
+        String part = "x".repeat(0x10000);
+        int parts = 512;
+        send("POST / HTTP/1.1\r\nhost: a\r\n");
+        send(isChunked ? "transfer-encoding: chunked" : "content-length: " + parts * part.length());
+        send("\r\n\r\n");
+        for (int i = 0; i < parts; i++) {
+            send(isChunked ? "10000\r\n" + part + "\r\n" : part);
+        }
+        send((isChunked ? "0\r\n\r\n" : "") + get("/next"));
+
         assertThat(rest()).startsWith("HTTP/1.1 413 ");
         assertThat(server.hasNone()).isTrue();
     }
