@@ -43,6 +43,7 @@ import io.kvasir.routing.request.PageOptions;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.WriteOptions;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -60,11 +61,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -222,7 +225,7 @@ class BulkJobsTest {
                 };
         assertThat(finish(job).getError())
                 .startsWith("RequestCancelled")
-                .contains("up to 1 more items");
+                .contains("up to 1 more item than");
     }
 
     @Test
@@ -487,6 +490,25 @@ class BulkJobsTest {
         handler = current;
 
         assertThat(counts(finish(job))).isEqualTo("COMPLETED 1 1 0 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "_SUCCESS, COMPLETED 1 1 0 0",
+        "day_$folder$, COMPLETED 1 1 0 0",
+        "part-1.gz, COMPLETED_WITH_ERRORS 2 1 0 1"
+    })
+    void putSkipsEmptyMarkersButNotEmptyDataFiles(String empty, String expected)
+            throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
+            out.write(table.json(record("a", 1, "v")).getBytes(UTF_8));
+        }
+        bucket.put("in/" + empty, new byte[0]);
+        bucket.put("in/part-0.gz", compressed.toByteArray());
+        put.setCompression("GZIP");
+
+        assertThat(counts(finish(startPut()))).isEqualTo(expected);
     }
 
     private void atWrite(int wanted, Runnable action) {

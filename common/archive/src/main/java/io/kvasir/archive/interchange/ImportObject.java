@@ -5,6 +5,7 @@ import com.google.common.io.CountingInputStream;
 import io.kvasir.archive.json.DataPipelineJson;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.archive.text.RecordCondition;
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.SourceRecord;
@@ -25,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A reader of one object of an import. Malformed content yields bad records; only a failure of the
@@ -37,6 +39,9 @@ public final class ImportObject implements RecordSource, AutoCloseable {
 
     /// `KVAR` and the first digit of a format number.
     private static final String BACKUP_MAGIC = "4b5641520";
+
+    private static final Pattern DATA_FILE =
+            Pattern.compile("(?i).*\\.(jsonl?|ndjson|csv|gz|zstd?)");
 
     private final Stored stored;
     private final ImportRequest request;
@@ -51,6 +56,12 @@ public final class ImportObject implements RecordSource, AutoCloseable {
         this.stored = new Stored(object);
         this.content = new BufferedInputStream(stored);
         this.request = request;
+    }
+
+    /// Whether an object is an empty marker, such as Hadoop's `_SUCCESS`. An empty object that is
+    /// named like a data file is no marker, because it may be a failed upload.
+    public static boolean isMarker(ObjectStore.Entry object) {
+        return object.bytes() == 0 && !DATA_FILE.matcher(object.key()).matches();
     }
 
     /// Reads DynamoDB JSON whose records can have conditions.

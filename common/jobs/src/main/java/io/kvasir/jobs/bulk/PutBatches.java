@@ -168,7 +168,7 @@ final class PutBatches implements BatchSource {
 
     private ImportObject reader() throws IOException {
         if (reader == null) {
-            reader = objects.open(object().key());
+            reader = objects.open(object());
             for (long i = 0; i < position().getRecords(); i++) {
                 if (reader.next().isEmpty()) {
                     throw PutObjects.modified();

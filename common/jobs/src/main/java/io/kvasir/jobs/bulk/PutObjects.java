@@ -16,6 +16,7 @@ import io.kvasir.proto.internal.v1.BulkPutPosition;
 import io.kvasir.proto.internal.v1.BulkPutRequest;
 import io.kvasir.proto.internal.v1.BulkState;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -95,8 +96,11 @@ record PutObjects(
         }
     }
 
-    ImportObject open(String key) throws IOException {
-        return ImportObject.ofBulkPut(input().open(key), request.getCompression());
+    /// A marker has no records. It stays in the listing, because stored positions count it.
+    ImportObject open(ObjectStore.Entry object) throws IOException {
+        return ImportObject.isMarker(object)
+                ? ImportObject.ofBulkPut(InputStream.nullInputStream(), "NONE")
+                : ImportObject.ofBulkPut(input().open(object.key()), request.getCompression());
     }
 
     void write(String key, byte[] content) throws IOException {

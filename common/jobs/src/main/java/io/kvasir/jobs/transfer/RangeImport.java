@@ -62,7 +62,8 @@ final class RangeImport {
             for (ObjectStore.Entry object :
                     ImportRun.dataObjects(store.list(state.getRequest().getPrefix()))) {
                 String key = object.key();
-                if (key.compareTo(first) < 0
+                if (ImportObject.isMarker(object)
+                        || key.compareTo(first) < 0
                         || (!state.getObjectEnd().isEmpty()
                                 && key.compareTo(state.getObjectEnd()) >= 0)) {
                     continue;
