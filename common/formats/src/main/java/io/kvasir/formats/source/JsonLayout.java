@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.kvasir.archive.json.JsonErrors;
 import io.kvasir.archive.text.TextLines;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
@@ -111,7 +112,7 @@ record JsonLayout(boolean isLines, List<String> path) {
         JsonLocation location = fault.getLocation();
         return (location == null ? "" : "line " + location.getLineNr() + ": ")
                 + "not JSON: "
-                + fault.getOriginalMessage();
+                + JsonErrors.reason(fault);
     }
 
     private static boolean isAtLineEnd(String text, int from) {

@@ -185,7 +185,7 @@ public final class JsonItems {
     }
 
     private static String shortMessage(JsonProcessingException e) {
-        return e.getOriginalMessage()
+        return JsonErrors.reason(e)
                 + (e.getLocation() == null
                         ? ""
                         : ", at character " + e.getLocation().getCharOffset());

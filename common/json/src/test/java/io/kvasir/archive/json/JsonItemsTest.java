@@ -116,4 +116,27 @@ class JsonItemsTest {
         all.put("m", new AttributeValue.MapValue(new LinkedHashMap<>(all)));
         return new Item(all);
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NaN",
+                "-INF",
+                "+1",
+                "/* c */ 1",
+                "[1}",
+                "{\"a\":[1",
+                "1]",
+                "\u001e1",
+                "DEEP",
+                "LONG"
+            })
+    void errorsCarryNoAdviceOfTheParser(String text) {
+        String json = text.replace("DEEP", "[".repeat(100)).replace("LONG", "1".repeat(2000));
+
+        assertThatThrownBy(() -> JsonItems.readValue(json))
+                .hasMessageStartingWith("not JSON: ")
+                .message()
+                .doesNotContain("`", "Feature", "enabl", "Source");
+    }
 }

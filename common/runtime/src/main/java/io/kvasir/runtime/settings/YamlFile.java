@@ -1,6 +1,7 @@
 package io.kvasir.runtime.settings;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
@@ -30,8 +31,12 @@ final class YamlFile {
             readMapping(parser, "", values);
             return values;
         } catch (IOException e) {
-            throw new SettingsException(
-                    "settings file " + file + " cannot be read: " + e.getMessage());
+            // Jackson's whole message repeats the location, with advice to programmers.
+            String reason =
+                    e instanceof JsonProcessingException invalid
+                            ? invalid.getOriginalMessage()
+                            : e.getMessage();
+            throw new SettingsException("settings file " + file + " cannot be read: " + reason);
         }
     }
 

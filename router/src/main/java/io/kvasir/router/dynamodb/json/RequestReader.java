@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.kvasir.archive.json.JsonErrors;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shape.Member;
@@ -75,7 +76,7 @@ public final class RequestReader {
             }
             return request;
         } catch (StreamConstraintsException e) {
-            throw DynamoDbException.serialization(String.valueOf(e.getOriginalMessage()));
+            throw DynamoDbException.serialization(JsonErrors.reason(e));
         } catch (IOException e) {
             throw DynamoDbException.serialization("");
         }

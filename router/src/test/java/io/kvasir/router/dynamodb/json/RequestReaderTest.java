@@ -277,4 +277,13 @@ class RequestReaderTest {
     private static java.nio.charset.Charset utf8() {
         return StandardCharsets.UTF_8;
     }
+
+    @Test
+    void anExceededLimitOfTheParserNamesNoJavaMethod() {
+        DynamoDbException thrown =
+                catchThrowableOfType(
+                        DynamoDbException.class, () -> read("{\"" + "n".repeat(1 << 20) + "\":1}"));
+
+        assertThat(thrown.error().message()).contains("exceeds the maximum").doesNotContain("`");
+    }
 }
