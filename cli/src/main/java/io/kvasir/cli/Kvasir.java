@@ -28,6 +28,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.transfer.ExportCommand;
 import io.kvasir.cli.transfer.ImportCommand;
 import io.kvasir.cli.user.UserCommand;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.lifecycle.CarrierWatchdog;
 import java.io.PrintWriter;
@@ -140,7 +141,6 @@ public final class Kvasir {
         CommandLine command = commandLineFor(arguments, screen);
         command.setExecutionExceptionHandler(
                 (thrown, of, parsed) -> Failures.report(screen, thrown));
-        warnOfUndecodable(screen, arguments);
         int status = executed(screen, command, arguments);
         try {
             screen.requireWritten();
@@ -150,24 +150,12 @@ public final class Kvasir {
         }
     }
 
-    /// The JVM substitutes U+FFFD for invalid bytes, so distinct keys can arrive as the same text.
-    private static void warnOfUndecodable(Screen screen, String[] arguments) {
-        for (int i = 0; i < arguments.length; i++) {
-            if (arguments[i].indexOf('\uFFFD') >= 0) {
-                screen.warn(
-                        "argument "
-                                + (i + 1)
-                                + " contains U+FFFD, which replaces bytes that are invalid in the"
-                                + " locale's encoding");
-            }
-        }
-    }
-
     /// An uncaught [Error] would end only this thread, while other threads keep the process alive.
     private static int executed(Screen screen, CommandLine command, String... arguments) {
         try {
+            ArgumentEncoding.requireDecoded(arguments);
             return command.execute(arguments);
-        } catch (Error e) {
+        } catch (InvalidArgumentException | Error e) {
             return Failures.report(screen, e);
         }
     }

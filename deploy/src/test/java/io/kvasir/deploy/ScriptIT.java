@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +36,7 @@ class ScriptIT {
                     "awk",
                     "cat",
                     "uname",
+                    "locale",
                     "mkdir",
                     "mv",
                     "wc",
@@ -110,6 +113,33 @@ class ScriptIT {
                 .isEqualTo(new Result(0, "Training the startup cache…\nstarted\n"));
         assertThat(run(clone.resolve("kvasir"), "verify")).isEqualTo(new Result(0, "started\n"));
         assertThat(assembly.resolve("kvasir.calls")).hasContent("rehearse");
+    }
+
+    /// The JVM loads either all categories of the locale or none.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "LANG=zz_ZZ.UTF-8",
+                "LC_ALL=zz_ZZ.UTF-8",
+                "LC_CTYPE=UTF-8",
+                "LANG=C.UTF-8 LC_TIME=zz_ZZ.UTF-8",
+                "LANG=POSIX",
+                "LANG=C.UTF-8"
+            })
+    @EnabledOnOs(OS.LINUX)
+    void theCommandRunsInAUtf8LocaleThatLoads(String variables) throws Exception {
+        Path distribution = directory.resolve("distribution");
+        copyCommand(distribution);
+        Files.createFile(Files.createDirectory(distribution.resolve("lib")).resolve("a.jar"));
+        writeScript(
+                distribution.resolve("runtime/bin/java"),
+                "echo \"charmap $(locale charmap 2>&1)\"");
+        Path caller = directory.resolve("caller");
+        writeScript(caller, "exec env KVASIR_REHEARSAL=off " + variables + " bash \"$@\"");
+
+        Result result = run(caller, distribution.resolve("kvasir").toString(), "item");
+
+        assertThat(result.output).endsWith("charmap UTF-8\n");
     }
 
     private static void copyCommand(Path home) throws IOException {
