@@ -7,6 +7,7 @@ import io.kvasir.client.AccessDeniedException;
 import io.kvasir.client.ConditionFailedException;
 import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirException;
+import io.kvasir.launcher.ServerNotReadyException;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.SettingsException;
@@ -39,6 +40,7 @@ final class Failures {
             case InvalidArgumentException invalid -> print(screen, invalid, WRONG_INPUT);
             case SettingsException invalid -> print(screen, invalid, WRONG_INPUT);
             case NoClusterException missing -> print(screen, missing, NOT_DONE);
+            case ServerNotReadyException failed -> print(screen, failed, NOT_DONE);
             case OutputFailedException cut -> print(screen, cut, NOT_DONE);
             case NoSuchFileException missing ->
                     printText(screen, "file not found: " + missing.getFile(), NOT_DONE);

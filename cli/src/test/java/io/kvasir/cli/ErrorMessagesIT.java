@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.launcher.Build;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.ByteArrayOutputStream;
@@ -15,12 +17,18 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a failed command prints one line with the problem and the remedy.
@@ -48,6 +56,71 @@ class ErrorMessagesIT {
         assertThat(cluster.servers()).noneMatch(server -> server.isRunning());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"local up --dir", "dev --data"})
+    void aRejectedPortLeavesNoCluster(String command) throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            for (int port : new int[] {other.getLocalPort(), 70_000}) {
+                List<String> words = new ArrayList<>(List.of(command.split(" ")));
+                words.addAll(
+                        List.of(
+                                directory.toString(),
+                                "--http-port=0",
+                                "--dynamodb-port=0",
+                                "--grpc-port=" + port));
+
+                Ran ran = KvasirProcess.run(words.toArray(String[]::new));
+
+                assertThat(directory).isEmptyDirectory();
+                assertThat(ran.status()).isEqualTo(WRONG_INPUT);
+                assertThat(ran.err()).contains("--grpc-port").hasLineCount(1);
+            }
+        }
+    }
+
+    @Test
+    void quotesTheLogOfAServerThatExitsAsItStarts() throws Exception {
+        LocalCluster cluster = cluster();
+        ServerProcess failing = cluster.servers(Role.CONTROL_PLANE).getFirst();
+        failing.change("no-such-setting", "1");
+        Files.writeString(failing.log(), "java.io.IOException: earlier\n\tat a.B.c(B.java:1)\n");
+        try {
+            Ran up = local("up");
+
+            assertThat(up.status()).isEqualTo(1);
+            assertThat(up.err())
+                    .contains(
+                            "error: control-plane-1 ", failing.log().toString(), "no-such-setting")
+                    .doesNotContain("\tat ");
+        } finally {
+            cluster.killAll();
+        }
+    }
+
+    /// The shell supplies the bytes, because Java can pass only text.
+    @ParameterizedTest
+    @CsvSource({
+        "C.UTF-8, M\\374ller, argument 2 is not valid text",
+        "C, M\\303\\274ller, argument 2 is not valid text",
+        "C.UTF-8, M\\357\\277\\275ller, Unknown subcommand"
+    })
+    @EnabledOnOs(OS.LINUX)
+    void rejectsOnlyArgumentsThatCannotBeDecoded(String locale, String bytes, String error)
+            throws Exception {
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-c", "exec \"$@\" help \"$(printf \"$0\")\"", bytes)
+                        .redirectErrorStream(true);
+        builder.command().addAll(Build.present().command(List.of("-XX:TieredStopAtLevel=1")));
+        builder.command().add(Build.MAIN_CLASS);
+        builder.environment().put("LC_ALL", locale);
+
+        Process process = builder.start();
+
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains(error);
+        assertThat(process.waitFor()).isEqualTo(WRONG_INPUT);
+    }
+
     @Test
     void rejectsAnExistingClusterOfAnotherSize() {
         LocalCluster cluster = cluster();
@@ -55,7 +128,7 @@ class ErrorMessagesIT {
         Ran up = local("up", "--nodes", "5");
 
         assertThat(up.status()).isEqualTo(WRONG_INPUT);
-        assertThat(up.err()).contains("holds a cluster with 1 server(s) of type node, not 5");
+        assertThat(up.err()).contains("holds a cluster with 1 server of type node, not 5");
         assertThat(cluster.servers(Role.NODE)).noneMatch(server -> server.isRunning());
     }
 

@@ -17,6 +17,7 @@ import io.kvasir.launcher.Server;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.launcher.TcpProxy;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.node.app.StorageNode;
 import io.kvasir.runtime.file.DirectoryContent;
@@ -61,7 +62,6 @@ public final class DevCommand implements Callable<Integer> {
     /// Bind addresses that are reachable at `127.0.0.1`, but perhaps not at `::1`.
     private static final Set<String> IPV4_LOOPBACK = Set.of(HOST, "0.0.0.0");
 
-    private static final int PORT_MAX = 65_535;
     private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
     private static final String LOG_LEVEL = "KVASIR_LOG_LEVEL";
 
@@ -174,7 +174,10 @@ public final class DevCommand implements Callable<Integer> {
         Path directory = (data == null ? Path.of("data") : data).toAbsolutePath().normalize();
         int present = ephemeral ? 0 : LocalRegions.open(directory).clusters().size();
         trial.validate(present, grpcPort, httpPort, dynamodbPort);
-        requireFree("--console-port", trial.requiredConsolePort());
+        TrialOptions.requireFree("--console-port", trial.requiredConsolePort());
+        if (ephemeral || LocalCluster.open(directory).servers().isEmpty()) {
+            trial.requireFreePorts(grpcPort, httpPort, dynamodbPort);
+        }
         if (isolate && (sampleData || trial.hasSeveralRegions() || present > 1)) {
             throw new InvalidArgumentException(
                     "--isolate shares no table, so it cannot be combined with --sample-data or --regions, or used on the data of several regions");
@@ -262,9 +265,6 @@ public final class DevCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "--nodes is " + nodes + ", but --ephemeral runs exactly 1 node");
         }
-        requireFree("--grpc-port", grpcPort);
-        requireFree("--http-port", httpPort);
-        requireFree("--dynamodb-port", dynamodbPort);
         if (trial.hasSeveralRegions()) {
             return startTemporary(lag);
         }
@@ -296,21 +296,6 @@ public final class DevCommand implements Callable<Integer> {
                 cluster.grpcEndpoint(),
                 "1 storage node, replication 1, data is deleted on exit",
                 "stopped; the data is deleted");
-    }
-
-    private static void requireFree(String option, int port) {
-        if (port < 0 || port > PORT_MAX) {
-            throw new InvalidArgumentException(
-                    option + " is " + port + "; it must be from 0 to " + PORT_MAX);
-        }
-        if (port != 0 && !LoopbackPorts.isFree(port)) {
-            throw new InvalidArgumentException(
-                    "port "
-                            + port
-                            + " is in use by another process; stop that process, or choose"
-                            + " another port with "
-                            + option);
-        }
     }
 
     /// Links need settings files and stable ports, so regions run in a temporary directory.
@@ -378,8 +363,7 @@ public final class DevCommand implements Callable<Integer> {
                 Optional.ofNullable(data).map(_ -> directory),
                 first.endpoints().getFirst(),
                 linked
-                        + count
-                        + (count == 1 ? " storage node" : " storage nodes")
+                        + Plural.of(count, "storage node")
                         + ", replication "
                         + Math.min(count, REPLICAS_MAX)
                         + ", data in "
@@ -423,10 +407,10 @@ public final class DevCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     directory
                             + " holds a cluster of "
-                            + present
-                            + " nodes; for a cluster of "
-                            + nodes
-                            + " nodes, use another --data directory");
+                            + Plural.of(present, "node")
+                            + "; for a cluster of "
+                            + Plural.of(nodes, "node")
+                            + ", use another --data directory");
         }
         cluster.listenOn(grpcPort, httpPort, dynamodbPort);
         return cluster;

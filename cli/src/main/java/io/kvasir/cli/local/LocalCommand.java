@@ -8,6 +8,7 @@ import io.kvasir.launcher.LocalRegions;
 import io.kvasir.launcher.RegionLinks;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
@@ -62,11 +63,14 @@ public final class LocalCommand {
             mixinStandardHelpOptions = true)
     int up(@Mixin Shape shape, @Mixin TrialOptions trial) throws IOException {
         boolean isNew = LocalCluster.open(directory).servers().isEmpty();
+        int grpcPort = or(shape.grpcPort, isNew ? 7400 : 0);
+        int httpPort = or(shape.httpPort, isNew ? 7480 : 0);
+        int dynamodbPort = or(shape.dynamodbPort, isNew ? 8000 : 0);
         trial.validate(
-                LocalRegions.open(directory).clusters().size(),
-                or(shape.grpcPort, isNew ? 7400 : 0),
-                or(shape.httpPort, isNew ? 7480 : 0),
-                or(shape.dynamodbPort, isNew ? 8000 : 0));
+                LocalRegions.open(directory).clusters().size(), grpcPort, httpPort, dynamodbPort);
+        if (isNew) {
+            trial.requireFreePorts(grpcPort, httpPort, dynamodbPort);
+        }
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
         boolean hasDefault = isNew && !Objects.equals(shape.grpcPort, 0);
         LocalCluster first = firstRegion(shape, trial.serversDefault(), ports);
@@ -174,8 +178,8 @@ public final class LocalCommand {
             throw new InvalidArgumentException(
                     cluster.directory()
                             + " holds a cluster with "
-                            + present
-                            + " server(s) of type "
+                            + Plural.of(present, "server")
+                            + " of type "
                             + role.command()
                             + ", not "
                             + wanted

@@ -65,10 +65,13 @@ public final class TrialOptions {
     /// Rejects invalid options before anything is created.
     ///
     /// @param present the number of regions that exist
-    /// @param routerPorts the first router's gRPC, HTTP and DynamoDB ports; 0 for any
-    public void validate(int present, int... routerPorts) {
+    /// @param grpcPort of the first router, as are the other ports; 0 for any
+    public void validate(int present, int grpcPort, int httpPort, int dynamodbPort) {
+        requirePort("--grpc-port", grpcPort);
+        requirePort("--http-port", httpPort);
+        requirePort("--dynamodb-port", dynamodbPort);
         Set<Integer> taken = new HashSet<>(Set.of(requiredConsolePort()));
-        for (int port : routerPorts) {
+        for (int port : List.of(grpcPort, httpPort, dynamodbPort)) {
             if (port != 0 && !taken.add(port)) {
                 throw new InvalidArgumentException(
                         "port %d is given twice; --grpc-port, --http-port, --dynamodb-port and --console-port must differ, also from each other's defaults"
@@ -85,13 +88,38 @@ public final class TrialOptions {
         if (delay().isPresent() && !hasSeveralRegions() && present < 2) {
             throw new InvalidArgumentException("--region-delay requires --regions 2 or more");
         }
-        if (consolePort != null && (consolePort < 0 || consolePort > PORT_MAX)) {
-            throw new InvalidArgumentException(
-                    "--console-port is " + consolePort + "; it must be from 0 to " + PORT_MAX);
-        }
+        requirePort("--console-port", requiredConsolePort());
         archive()
                 .ifPresent(location ->
                         Archives.parse(List.of(("local=" + location).split(",", -1))).close());
+    }
+
+    /// Call this before creating a cluster, which would keep its ports and its size even if it
+    /// cannot start.
+    public void requireFreePorts(int grpcPort, int httpPort, int dynamodbPort) {
+        requireFree("--grpc-port", grpcPort);
+        requireFree("--http-port", httpPort);
+        requireFree("--dynamodb-port", dynamodbPort);
+        requireFree("--console-port", requiredConsolePort());
+    }
+
+    /// @param port 0 for any
+    public static void requireFree(String option, int port) {
+        if (port != 0 && !LoopbackPorts.isFree(port)) {
+            throw new InvalidArgumentException(
+                    "port "
+                            + port
+                            + " is in use by another process; stop that process, or choose"
+                            + " another port with "
+                            + option);
+        }
+    }
+
+    private static void requirePort(String option, int port) {
+        if (port < 0 || port > PORT_MAX) {
+            throw new InvalidArgumentException(
+                    option + " is " + port + "; it must be from 0 to " + PORT_MAX);
+        }
     }
 
     public boolean hasSeveralRegions() {

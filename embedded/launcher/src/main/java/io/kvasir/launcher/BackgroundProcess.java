@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// A process that outlives its launcher. Its PID file and log are in a directory, through which any
 /// later command finds it.
@@ -19,6 +20,9 @@ record BackgroundProcess(String name, Path directory) {
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(20);
+    private static final int QUOTED_BYTES_MAX = 32 * 1024;
+    private static final int QUOTED_LINES_MAX = 12;
+    private static final Pattern STACK_FRAME = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ ).*");
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     Path pidFile() {
@@ -46,7 +50,7 @@ record BackgroundProcess(String name, Path directory) {
     /// Writes the PID file of a process that has just started.
     void register(long pid) {
         ProcessIdentity.running(pid)
-                .orElseThrow(() -> new IllegalStateException(name + " exited immediately"))
+                .orElseThrow(() -> notReady("exited immediately"))
                 .write(pidFile());
     }
 
@@ -82,6 +86,19 @@ record BackgroundProcess(String name, Path directory) {
                                         + ") is still running after SIGKILL");
                     }
                 });
+    }
+
+    /// An error that quotes the end of the log, without the frames of stack traces.
+    ServerNotReadyException notReady(String what) {
+        List<String> lines =
+                logTail(QUOTED_BYTES_MAX)
+                        .lines()
+                        .filter(STACK_FRAME.asMatchPredicate().negate())
+                        .toList();
+        List<String> last =
+                lines.subList(Math.max(0, lines.size() - QUOTED_LINES_MAX), lines.size());
+        return new ServerNotReadyException(
+                name + " " + what + "; last lines of " + log() + ":\n" + String.join("\n", last));
     }
 
     String logTail(int bytes) {

@@ -227,7 +227,7 @@ public final class LocalCluster {
 
     /// Waits until every server is ready.
     ///
-    /// @throws IllegalStateException if one times out or exits; the message includes the tail of
+    /// @throws ServerNotReadyException if one times out or exits; the message includes the tail of
     ///   its log
     public void awaitReady(Duration timeout) {
         long start = System.nanoTime();

@@ -297,7 +297,7 @@ public final class RegionLinks {
 
     private void await(BooleanSupplier condition) {
         if (!Polling.until(condition, BackgroundProcess.POLL_INTERVAL, TIMEOUT)) {
-            throw new IllegalStateException(process.name() + " does not respond");
+            throw process.notReady("does not respond");
         }
     }
 

@@ -321,14 +321,14 @@ public final class ServerProcess {
 
     /// Waits until the server is ready, whichever process hosts it.
     ///
-    /// @throws IllegalStateException on timeout
+    /// @throws ServerNotReadyException on timeout
     public void awaitServing(Duration timeout) {
         await(READY, timeout, /* isOwnProcess= */ false);
     }
 
     /// Waits until the server is ready.
     ///
-    /// @throws IllegalStateException on timeout, or if its process exits
+    /// @throws ServerNotReadyException on timeout, or if its process exits
     public void awaitReady(Duration timeout) {
         await(READY, timeout, /* isOwnProcess= */ true);
     }
@@ -336,7 +336,7 @@ public final class ServerProcess {
     /// Waits until another node can safely stop: this node's replicas have caught up, and no
     /// partition is under-replicated.
     ///
-    /// @throws IllegalStateException on timeout, or if its process exits
+    /// @throws ServerNotReadyException on timeout, or if its process exits
     public void awaitReplicas(Duration timeout) {
         await(READY_REPLICAS, timeout, /* isOwnProcess= */ true);
     }
@@ -349,19 +349,15 @@ public final class ServerProcess {
                 () -> {
                     Optional<String> notReady = admin.notReady(path);
                     if (notReady.isPresent() && isOwnProcess && !isRunning()) {
-                        throw failure("has exited");
+                        throw process.notReady("has exited");
                     }
                     notReady.ifPresent(reason::set);
                     return notReady.isEmpty();
                 };
         if (!Polling.until(isReady, admin.pollInterval(), timeout)) {
-            throw failure("is not ready after " + timeout.toSeconds() + " s: " + reason.get());
+            throw process.notReady(
+                    "is not ready after " + timeout.toSeconds() + " s: " + reason.get());
         }
-    }
-
-    private IllegalStateException failure(String what) {
-        return new IllegalStateException(
-                name + " " + what + "; last lines of " + log() + ":\n" + logTail());
     }
 
     /// Waits until the process exits by itself, as it does after a fatal error.
