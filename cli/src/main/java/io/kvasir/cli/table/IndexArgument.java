@@ -3,10 +3,12 @@ package io.kvasir.cli.table;
 import io.kvasir.client.TableIndex;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
+import io.kvasir.model.key.KeyType;
 import io.kvasir.model.vector.VectorDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /// A parser of index arguments: `name=partition,…/sort,…` for a GSI, and `name=/sort` for an LSI.
 final class IndexArgument {
@@ -14,6 +16,11 @@ final class IndexArgument {
 
     /// @throws InvalidArgumentException if the argument is malformed
     static TableIndex parse(String word) {
+        return parse(word, _ -> KeyType.S);
+    }
+
+    /// @param untyped the type of a key attribute that is given without one
+    static TableIndex parse(String word, Function<String, KeyType> untyped) {
         int equals = word.indexOf('=');
         if (equals < 1 || equals == word.length() - 1) {
             throw new InvalidArgumentException(
@@ -24,22 +31,23 @@ final class IndexArgument {
         }
         String keys = word.substring(equals + 1);
         int slash = keys.indexOf('/');
-        List<KeyAttribute> partition = attributes(slash < 0 ? keys : keys.substring(0, slash));
+        List<KeyAttribute> partition =
+                attributes(slash < 0 ? keys : keys.substring(0, slash), untyped);
         return new TableIndex(
                 word.substring(0, equals),
                 partition.isEmpty() ? TableIndex.Scope.LOCAL : TableIndex.Scope.GLOBAL,
                 partition,
-                slash < 0 ? List.of() : attributes(keys.substring(slash + 1)),
+                slash < 0 ? List.of() : attributes(keys.substring(slash + 1), untyped),
                 true,
                 List.of(),
                 TableIndex.State.CREATING);
     }
 
-    private static List<KeyAttribute> attributes(String words) {
+    private static List<KeyAttribute> attributes(String words, Function<String, KeyType> untyped) {
         List<KeyAttribute> attributes = new ArrayList<>();
         for (String word : words.split(",", -1)) {
             if (!word.isEmpty()) {
-                attributes.add(KeyArgument.parse(word));
+                attributes.add(KeyArgument.parse(word, untyped));
             }
         }
         return attributes;

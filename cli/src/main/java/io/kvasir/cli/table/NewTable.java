@@ -2,12 +2,15 @@ package io.kvasir.cli.table;
 
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableAlreadyExistsException;
+import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
+import io.kvasir.model.key.KeyType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -16,7 +19,8 @@ public final class NewTable {
     @Option(
             names = {"-p", "--partition-key"},
             paramLabel = "NAME[:S|N|B]",
-            description = "Create the table with this partition key if it does not exist.")
+            description =
+                    "Create the table with this partition key if it does not exist. A key without a type takes it from the file (default: S).")
     private @Nullable String partitionKey;
 
     @Option(
@@ -35,23 +39,44 @@ public final class NewTable {
         return partitionKey != null || sortKey != null || indexes != null;
     }
 
-    /// @throws InvalidArgumentException if the table exists with another key, or a sort key or
-    ///   index is given without a partition key
-    public void make(KvasirClient client, String table) {
+    /// The keys of a table and of its indexes.
+    public record Keys(KeySchema schema, List<TableIndex> indexes) {}
+
+    /// Empty if the options describe no table.
+    ///
+    /// @param untyped the type of a key attribute that is given without one
+    /// @throws InvalidArgumentException if an option is malformed, or a sort key or index is given
+    ///   without a partition key
+    public Optional<Keys> keys(Function<String, KeyType> untyped) {
         if (partitionKey == null) {
-            if (sortKey != null || indexes != null) {
+            if (isGiven()) {
                 throw new InvalidArgumentException(
                         "--sort-key and --index describe a new table and require --partition-key");
             }
-            return;
+            return Optional.empty();
         }
         KeySchema schema =
                 new KeySchema(
-                        KeyArgument.parse(partitionKey),
-                        Optional.ofNullable(sortKey).map(KeyArgument::parse));
+                        KeyArgument.parse(partitionKey, untyped),
+                        Optional.ofNullable(sortKey).map(word -> KeyArgument.parse(word, untyped)));
         List<TableIndex> wanted =
-                indexes == null ? List.of() : indexes.stream().map(IndexArgument::parse).toList();
-        var _ = create(client, table, schema, wanted);
+                indexes == null
+                        ? List.of()
+                        : indexes.stream().map(word -> IndexArgument.parse(word, untyped)).toList();
+        return Optional.of(new Keys(schema, wanted));
+    }
+
+    /// A key without a type matches any type, so that the command that created a table can resume.
+    ///
+    /// @throws InvalidArgumentException if the options describe another key
+    public void requireKeyOf(TableDescription table) {
+        KeySchema present = table.keySchema();
+        keys(name ->
+                        present.sortKey()
+                                .filter(sort -> sort.name().equals(name))
+                                .orElse(present.partitionKey())
+                                .type())
+                .ifPresent(wanted -> requireKey(table, wanted.schema()));
     }
 
     /// @return false if the table already exists
@@ -62,19 +87,23 @@ public final class NewTable {
             var _ = client.createTable(table, schema, indexes);
             return true;
         } catch (TableAlreadyExistsException e) {
-            KeySchema present = client.describeTable(table).keySchema();
-            if (!present.equals(schema)) {
-                throw new InvalidArgumentException(
-                        "table '"
-                                + table
-                                + "' already exists with a different key: "
-                                + shown(present));
-            }
+            requireKey(client.describeTable(table), schema);
             return false;
         }
     }
 
-    private static String shown(KeySchema schema) {
+    private static void requireKey(TableDescription table, KeySchema schema) {
+        if (!table.keySchema().equals(schema)) {
+            throw new InvalidArgumentException(
+                    "table '"
+                            + table.name()
+                            + "' already exists with a different key: "
+                            + shown(table.keySchema()));
+        }
+    }
+
+    /// Such as `id:S and time:N`.
+    public static String shown(KeySchema schema) {
         return shown(schema.partitionKey())
                 + schema.sortKey().map(sort -> " and " + shown(sort)).orElse("");
     }

@@ -10,17 +10,23 @@ import io.kvasir.cli.terminal.Progress;
 import io.kvasir.cli.terminal.ProgressDisplay;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TableNotFoundException;
 import io.kvasir.engines.transfer.ImportReport;
 import io.kvasir.engines.transfer.ImportRun;
 import io.kvasir.engines.transfer.ImportSettings;
+import io.kvasir.formats.source.FirstRecords;
 import io.kvasir.formats.source.ImportSource;
 import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.formats.source.IndexDefinition;
+import io.kvasir.formats.source.OpenedSource;
+import io.kvasir.formats.source.SourceStart;
 import io.kvasir.formats.source.WorkbenchModel;
 import io.kvasir.formats.source.WorkbenchTable;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.key.KeyType;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -181,26 +187,90 @@ public final class ImportCommand implements Callable<Integer> {
                         Optional.ofNullable(nullMarker),
                         hasShortRows,
                         List.of());
+        ImportSettings settings =
+                new ImportSettings(concurrency, Duration.ofSeconds(timeoutSeconds));
         if (given.table().isEmpty()) {
-            return importModel(source, file);
+            return importModel(source, file, settings);
         }
         String table = given.table().get();
         if (source.file().filter(Files::notExists).isPresent()) {
             throw new NoSuchFileException(file);
         }
+        Optional<NewTable.Keys> wanted = newTable.keys(_ -> KeyType.S);
         try (KvasirClient client = connection.open()) {
-            newTable.make(client, table);
+            TableDescription present;
             try {
-                var _ = client.describeTable(table);
+                present = client.describeTable(table);
             } catch (TableNotFoundException e) {
-                create(client, table, WorkbenchModel.in(source).orElseThrow(() -> e).table(table));
-                return run(client, table, source.as(Format.WORKBENCH), false);
+                if (wanted.isPresent()) {
+                    return importIntoNew(
+                            client, new Target(table, true, false), source, wanted.get(), settings);
+                }
+                boolean isNew =
+                        create(
+                                client,
+                                table,
+                                WorkbenchModel.in(source).orElseThrow(() -> e).table(table));
+                return importSamples(client, new Target(table, isNew, false), source, settings);
             }
-            return run(client, table, source, false);
+            newTable.requireKeyOf(present);
+            return run(
+                    client,
+                    new Target(table, false, false),
+                    source,
+                    ImportRun.open(present, source),
+                    settings);
         }
     }
 
-    private int importModel(ImportSource source, String file)
+    /// @param isNew whether this command creates the table, so that no checkpoint applies to it
+    /// @param isOneOfMany whether other tables are imported from the same file, so that reports and
+    ///   their files include the table's name
+    private record Target(String table, boolean isNew, boolean isOneOfMany) {}
+
+    /// Creates the table last: with a wrong key, it would be in the way of the corrected command.
+    ///
+    /// @param given the keys, with S for each type that the user left out
+    private int importIntoNew(
+            KvasirClient client,
+            Target target,
+            ImportSource source,
+            NewTable.Keys given,
+            ImportSettings settings)
+            throws IOException, InterruptedException {
+        String table = target.table();
+        try (SourceStart start = SourceStart.open(source)) {
+            FirstRecords first =
+                    start.peek(given.schema(), ImportRun.definitions(given.indexes()), table);
+            NewTable.Keys keys = newTable.keys(first::keyType).orElseThrow();
+            List<IndexDefinition> indexes = ImportRun.definitions(keys.indexes());
+            OpenedSource opened = start.read(keys.schema(), indexes, table);
+            Optional<String> unfit = first.whyUnfit(keys.schema(), indexes);
+            if (unfit.isPresent()) {
+                throw new IOException(unfit.get() + "; table " + table + " was not created");
+            }
+            if (NewTable.create(client, table, keys.schema(), keys.indexes())
+                    && !keys.schema().equals(given.schema())) {
+                screen.err()
+                        .println(
+                                "created table "
+                                        + table
+                                        + " with the key "
+                                        + NewTable.shown(keys.schema()));
+            }
+            return run(client, target, source, opened, settings);
+        }
+    }
+
+    private int importSamples(
+            KvasirClient client, Target target, ImportSource model, ImportSettings settings)
+            throws IOException, InterruptedException {
+        OpenedSource opened =
+                ImportRun.open(client.describeTable(target.table()), model.as(Format.WORKBENCH));
+        return run(client, target, model, opened, settings);
+    }
+
+    private int importModel(ImportSource source, String file, ImportSettings settings)
             throws IOException, InterruptedException {
         Optional<WorkbenchModel> model =
                 newTable.isGiven() ? Optional.empty() : WorkbenchModel.in(source);
@@ -211,14 +281,12 @@ public final class ImportCommand implements Callable<Integer> {
         }
         int status = 0;
         try (KvasirClient client = connection.open()) {
+            List<Target> targets = new ArrayList<>();
             for (WorkbenchTable table : model.get().tables()) {
-                create(client, table.name(), table);
+                targets.add(new Target(table.name(), create(client, table.name(), table), true));
             }
-            for (WorkbenchTable table : model.get().tables()) {
-                status =
-                        Math.max(
-                                status,
-                                run(client, table.name(), source.as(Format.WORKBENCH), true));
+            for (Target target : targets) {
+                status = Math.max(status, importSamples(client, target, source, settings));
             }
         }
         return status;
@@ -235,9 +303,11 @@ public final class ImportCommand implements Callable<Integer> {
                 TableIndex.State.CREATING);
     }
 
-    private void create(KvasirClient client, String name, WorkbenchTable table) {
+    /// @return false if the table already exists
+    private boolean create(KvasirClient client, String name, WorkbenchTable table) {
         List<TableIndex> indexes = table.indexes().stream().map(ImportCommand::global).toList();
-        if (NewTable.create(client, name, table.schema(), indexes)) {
+        boolean isNew = NewTable.create(client, name, table.schema(), indexes);
+        if (isNew) {
             screen.err()
                     .println(
                             "created table "
@@ -246,32 +316,31 @@ public final class ImportCommand implements Callable<Integer> {
                                             .map(index -> ", index " + index.name())
                                             .collect(Collectors.joining()));
         }
+        return isNew;
     }
 
-    /// @param isOneOfMany whether other tables are imported from the same file, so that reports and
-    ///   their files include the table's name
     /// @return the exit status
-    private int run(KvasirClient client, String table, ImportSource source, boolean isOneOfMany)
+    private int run(
+            KvasirClient client,
+            Target target,
+            ImportSource source,
+            OpenedSource opened,
+            ImportSettings settings)
             throws IOException, InterruptedException {
-        String part = isOneOfMany ? "." + table : "";
+        String table = target.table();
+        String part = target.isOneOfMany() ? "." + table : "";
         String base = source.file().map(Path::toString).orElse("import") + part;
         Path rejectedFile = Path.of(rejected == null ? base + ".rejected.jsonl" : rejected + part);
         Optional<Path> checkpointFile =
                 checkpoint == null
                         ? source.file().map(_ -> Path.of(base + ".checkpoint"))
                         : Optional.of(Path.of(checkpoint + part));
-        if (restart) {
+        if (restart || target.isNew()) {
             ImportRun.forget(checkpointFile.orElse(rejectedFile), rejectedFile);
         }
         ImportRun run =
                 new ImportRun(
-                        client,
-                        table,
-                        source,
-                        new ImportSettings(concurrency, Duration.ofSeconds(timeoutSeconds)),
-                        checkpointFile,
-                        rejectedFile,
-                        items -> {});
+                        client, table, opened, settings, checkpointFile, rejectedFile, items -> {});
         screen.err()
                 .println(
                         source.file().map(Path::toString).orElse(STANDARD_INPUT)
@@ -284,7 +353,7 @@ public final class ImportCommand implements Callable<Integer> {
                 report,
                 progress.get().perSecond(),
                 rejectedFile,
-                Optional.of(table).filter(_ -> isOneOfMany));
+                Optional.of(table).filter(_ -> target.isOneOfMany()));
         run.remarks().forEach(screen::warn);
         return report.failure().isPresent() || report.rejected() > 0 ? 1 : 0;
     }
@@ -312,14 +381,18 @@ public final class ImportCommand implements Callable<Integer> {
                     .println(
                             String.format(
                                     Locale.ROOT,
-                                    "imported %,d items%s in %.1f s (%,d/s)",
-                                    report.imported(),
+                                    "imported %s%s in %.1f s (%,d/s)",
+                                    Plural.grouped(report.imported(), "item"),
                                     table.map(name -> " into " + name).orElse(""),
                                     report.elapsed().toMillis() / (double) MILLIS_PER_SECOND,
                                     perSecond));
         }
         if (report.rejected() > 0) {
-            screen.err().println(report.rejected() + " records rejected, all in " + rejectedFile);
+            screen.err()
+                    .println(
+                            Plural.of(report.rejected(), "record")
+                                    + " rejected, all in "
+                                    + rejectedFile);
             try (Stream<String> lines = Files.lines(rejectedFile)) {
                 lines.limit(REJECTED_SHOWN_MAX).forEach(line -> screen.err().println(shown(line)));
             }

@@ -266,8 +266,8 @@ class TableCommandIT {
 
         Ran ran = run("import", "-t", "Halves", "-p", "id", file.toString());
 
-        assertThat(ran.out).contains("imported 1 items");
-        assertThat(ran.err).contains("1 records rejected", "half of a surrogate pair");
+        assertThat(ran.out).contains("imported 1 item in");
+        assertThat(ran.err).contains("1 record rejected", "half of a surrogate pair");
     }
 
     @Test
@@ -320,7 +320,7 @@ class TableCommandIT {
         Ran all = run("import", file);
 
         assertThat(all.status).isEqualTo(1);
-        assertThat(all.out).contains("1 items into Carts", "1 items into Shelves");
+        assertThat(all.out).contains("1 item into Carts", "1 item into Shelves");
         assertThat(directory.resolve("shop.json.Carts.rejected.jsonl"))
                 .content()
                 .contains("\"line\":5");

@@ -6,7 +6,6 @@ import io.kvasir.client.TableIndex;
 import io.kvasir.formats.source.ImportSource;
 import io.kvasir.formats.source.IndexDefinition;
 import io.kvasir.formats.source.OpenedSource;
-import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.vector.VectorDefinition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,14 +45,28 @@ public final class ImportRun {
             Path rejectedFile,
             LongConsumer acknowledged)
             throws IOException {
+        this(
+                client,
+                table,
+                open(client.describeTable(table), source),
+                settings,
+                checkpointFile,
+                rejectedFile,
+                acknowledged);
+    }
+
+    /// Takes over a source that is open already, and closes it at the end.
+    public ImportRun(
+            KvasirClient client,
+            String table,
+            OpenedSource source,
+            ImportSettings settings,
+            Optional<Path> checkpointFile,
+            Path rejectedFile,
+            LongConsumer acknowledged)
+            throws IOException {
         this.checkpointFile = checkpointFile;
-        TableDescription into = client.describeTable(table);
-        KeySchema schema = into.keySchema();
-        this.source =
-                OpenedSource.open(
-                        source.into(into.indexes().stream().map(ImportRun::definition).toList()),
-                        schema,
-                        table);
+        this.source = source;
         try {
             String identity = this.source.identity();
             this.from =
@@ -65,7 +78,19 @@ public final class ImportRun {
             this.source.close();
             throw e;
         }
-        this.importer = new Importer(client, schema, settings, from, rejectedLines, acknowledged);
+        this.importer =
+                new Importer(client, source.schema(), settings, from, rejectedLines, acknowledged);
+    }
+
+    /// Opens a source for an existing table.
+    public static OpenedSource open(TableDescription into, ImportSource source) throws IOException {
+        return OpenedSource.open(
+                source.into(definitions(into.indexes())), into.keySchema(), into.name());
+    }
+
+    /// The indexes as a source needs them, to determine the types of its columns.
+    public static List<IndexDefinition> definitions(List<TableIndex> indexes) {
+        return indexes.stream().map(ImportRun::definition).toList();
     }
 
     private static IndexDefinition definition(TableIndex index) {

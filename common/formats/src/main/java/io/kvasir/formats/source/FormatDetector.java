@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeySchema;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -28,7 +29,12 @@ record FormatDetector(
             Pattern.compile(".*\\.(json|jsonl|ndjson)(\\.gz|\\.zip)?");
 
     /// @param name the format's display name
-    record Detected(RecordSource records, String name) {}
+    /// @param columns empty unless the format is delimited text
+    record Detected(RecordSource records, String name, List<TableLayout.Column> columns) {
+        Detected(RecordSource records, String name) {
+            this(records, name, List.of());
+        }
+    }
 
     /// @param text the entire text
     /// @throws InvalidArgumentException if no reader fits; the message says why
@@ -104,6 +110,8 @@ record FormatDetector(
                                 : "")
                         + layout.dialect().description();
         return new Detected(
-                new TableSource(text, layout, source, numbers, escapes, encoding), name);
+                new TableSource(text, layout, source, numbers, escapes, encoding),
+                name,
+                layout.columns());
     }
 }

@@ -2,15 +2,11 @@ package io.kvasir.formats.source;
 
 import io.kvasir.archive.text.RecordSource;
 import io.kvasir.archive.text.SourceRecord;
-import io.kvasir.archive.text.TextEncoding;
-import io.kvasir.formats.source.FormatDetector.Detected;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeySchema;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.ZipException;
@@ -18,13 +14,19 @@ import java.util.zip.ZipException;
 /// An open import source: decompressed, decoded and parsed into records.
 public final class OpenedSource implements RecordSource, Closeable {
     private final SourceBytes bytes;
+    private final KeySchema schema;
     private final RecordSource records;
     private final String description;
     private final String identity;
 
-    private OpenedSource(
-            SourceBytes bytes, RecordSource records, String description, String identity) {
+    OpenedSource(
+            SourceBytes bytes,
+            KeySchema schema,
+            RecordSource records,
+            String description,
+            String identity) {
         this.bytes = bytes;
+        this.schema = schema;
         this.records = records;
         this.description = description;
         this.identity = identity;
@@ -35,38 +37,18 @@ public final class OpenedSource implements RecordSource, Closeable {
     ///   message says what to do
     public static OpenedSource open(ImportSource source, KeySchema schema, String table)
             throws IOException {
-        SourceBytes bytes = SourceBytes.open(source.file());
+        SourceStart start = SourceStart.open(source);
         try {
-            Head head = Head.of(bytes.content(), source.file().isEmpty());
-            UnsupportedFormat.reject(head.bytes());
-            TextEncoding encoding =
-                    TextEncoding.of(head.bytes(), head.isWhole(), source.encoding());
-            FormatDetector detector =
-                    new FormatDetector(
-                            source, schema, table, encoding, head.text(encoding), head.isWhole());
-            Detected format = detector.of(encoding.reader(bytes.content()));
-            String description =
-                    format.name()
-                            + ", "
-                            + encoding.charset().name()
-                            + (bytes.packing().isEmpty() ? "" : ", " + bytes.packing());
-            return new OpenedSource(
-                    bytes,
-                    format.records(),
-                    description,
-                    place(source, head) + ", read as " + description + source.columns());
+            return start.read(schema, source.indexes(), table);
         } catch (IOException | RuntimeException e) {
-            bytes.close();
+            start.close();
             throw e;
         }
     }
 
-    private static String place(ImportSource source, Head head) throws IOException {
-        if (source.file().isEmpty()) {
-            return "standard input that begins with " + head.fingerprint();
-        }
-        Path path = source.file().get().toRealPath();
-        return path + " (" + Files.size(path) + " bytes, " + Files.getLastModifiedTime(path) + ")";
+    /// The target table's key schema.
+    public KeySchema schema() {
+        return schema;
     }
 
     /// Identifies the source, its version and its parsing options. Record numbers are comparable

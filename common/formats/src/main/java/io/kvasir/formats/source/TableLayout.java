@@ -47,7 +47,17 @@ record TableLayout(
     /// @param header the name as the header spells it
     /// @param isDeclared whether the header declares its type, as exports do; formula escapes are
     ///   removed only from such columns
-    record Column(String name, String header, ColumnType type, boolean isDeclared) {}
+    record Column(String name, String header, ColumnType type, boolean isDeclared) {
+        /// @throws InvalidArgumentException if this is a key column of another type
+        void requireKeyType(KeySchema schema) {
+            for (KeyAttribute key : keys(schema)) {
+                if (key.name().equals(name) && !key.type().name().equals(type.name())) {
+                    throw new InvalidArgumentException(
+                            "column " + name + " is a key of type " + key.type() + ", not " + type);
+                }
+            }
+        }
+    }
 
     TableLayout {
         columns = List.copyOf(columns);
@@ -110,8 +120,7 @@ record TableLayout(
     /// @throws InvalidArgumentException if no row can be the header, or a type is given for an
     ///   unknown column
     static TableLayout of(String head, boolean isWhole, KeySchema schema, ImportSource source) {
-        List<KeyAttribute> keys =
-                Stream.concat(Stream.of(schema.partitionKey()), schema.sortKey().stream()).toList();
+        List<KeyAttribute> keys = keys(schema);
         Dialect dialect = source.format().dialect().orElse(Dialect.CSV);
         TableLayout layout =
                 source.columnNames().isEmpty()
@@ -120,6 +129,10 @@ record TableLayout(
         return source.format() == Format.AUTO
                 ? layout.in(DialectDetector.detect(layout, head, isWhole))
                 : layout;
+    }
+
+    private static List<KeyAttribute> keys(KeySchema schema) {
+        return Stream.concat(Stream.of(schema.partitionKey()), schema.sortKey().stream()).toList();
     }
 
     TableLayout in(Dialect other) {
@@ -313,10 +326,6 @@ record TableLayout(
                         .getOrDefault(
                                 column.name(),
                                 column.isDeclared() ? column.type().name() : implied);
-        if (key.isPresent() && !type.equals(implied)) {
-            throw new InvalidArgumentException(
-                    "column " + column.name() + " is a key of type " + implied + ", not " + type);
-        }
         return ColumnType.valueOf(type);
     }
 
