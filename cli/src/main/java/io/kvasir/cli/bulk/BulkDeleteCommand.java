@@ -7,19 +7,26 @@ import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.Sample;
 import io.kvasir.cli.option.SortKeyOptions;
+import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.BulkDelete;
 import io.kvasir.client.Expression;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Query;
+import io.kvasir.client.Scan;
+import io.kvasir.client.TableDescription;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.expression.ExpressionKind;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.proto.v1.BulkOperation;
 import io.kvasir.proto.v1.CopyProgress;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,6 +43,8 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class BulkDeleteCommand implements Callable<Integer> {
+    private static final int SAMPLE_ITEMS = 1000;
+
     private final Screen screen;
 
     @Mixin private Connection connection;
@@ -86,7 +95,11 @@ public final class BulkDeleteCommand implements Callable<Integer> {
         requireSelection();
         Deadline end = limit.start();
         try (KvasirClient client = connection.open()) {
-            BulkDelete request = selection(client).maxWriteUnits(maxWriteUnits);
+            Selection selection = selection(client);
+            BulkDelete request = selection.request().maxWriteUnits(maxWriteUnits);
+            if (!dryRun && confirmation.willAsk(screen)) {
+                selection.preview().print(screen);
+            }
             if (!dryRun
                     && !confirmation.isGiven(
                             screen,
@@ -137,16 +150,44 @@ public final class BulkDeleteCommand implements Callable<Integer> {
         }
     }
 
-    private BulkDelete selection(KvasirClient client) {
-        Expression matches = filter == null ? Expression.NONE : placeholders.in(filter);
-        if (partitionKey == null) {
-            return allItems ? BulkDelete.allItems(table) : BulkDelete.matching(table, matches);
-        }
-        KeySchema schema = client.describeTable(table).keySchema();
+    private record Selection(BulkDelete request, DeletePreview preview) {}
+
+    private Selection selection(KvasirClient client) {
+        Optional<TableDescription> description =
+                partitionKey == null
+                        ? ValueTypes.describeIfAllowed(client, table)
+                        : Optional.of(client.describeTable(table));
+        Optional<KeySchema> schema = description.map(TableDescription::keySchema);
+        Optional<Query> query =
+                Optional.ofNullable(partitionKey).map(value -> query(schema.orElseThrow(), value));
+        Sample sample =
+                query.map(keys -> Sample.of(client, keys.strong(), SAMPLE_ITEMS))
+                        .orElseGet(() -> Sample.of(client, Scan.of(table).strong(), SAMPLE_ITEMS));
+        ValueTypes types = ValueTypes.of(screen, description).checkedBeforeDeleting(sample);
+        Expression matches =
+                filter == null
+                        ? Expression.NONE
+                        : placeholders.typed(types, ExpressionKind.FILTER, filter).in(filter);
+        BulkDelete request =
+                query.map(keys -> BulkDelete.of(keys.filter(matches)))
+                        .orElseGet(() ->
+                                allItems
+                                        ? BulkDelete.allItems(table)
+                                        : BulkDelete.matching(table, matches));
+        return new Selection(
+                request,
+                new DeletePreview(
+                        query.map(Query::keyCondition).orElse(Expression.NONE),
+                        matches,
+                        sample,
+                        name -> schema.filter(key -> key.isKeyAttribute(name)).isPresent()));
+    }
+
+    private Query query(KeySchema schema, String partitionKeyValue) {
         KeyText keys = new KeyText(schema, screen);
-        Query query =
-                Query.of(table, schema.partitionKey().name(), keys.partitionKey(partitionKey));
-        return BulkDelete.of(sortKey.apply(query, keys).filter(matches));
+        return sortKey.apply(
+                Query.of(table, schema.partitionKey().name(), keys.partitionKey(partitionKeyValue)),
+                keys);
     }
 
     private static JobWait.Status status(BulkOperation operation) {
@@ -166,8 +207,8 @@ public final class BulkDeleteCommand implements Callable<Integer> {
             screen.out()
                     .println(
                             (dryRun ? "would delete " : "deleted ")
-                                    + last.getChangedItems()
-                                    + " items of "
+                                    + Plural.of(last.getChangedItems(), "item")
+                                    + " of "
                                     + table);
         } else {
             BulkCommand.print(screen, output, List.of(last));

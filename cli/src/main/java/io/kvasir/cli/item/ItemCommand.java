@@ -7,6 +7,8 @@ import io.kvasir.cli.option.ConsistencyOptions;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.PlaceholderOptions.Definitions;
+import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.GetItem;
@@ -14,11 +16,14 @@ import io.kvasir.client.GetResult;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.ReturnValues;
+import io.kvasir.client.TableDescription;
 import io.kvasir.client.WriteRequest;
 import io.kvasir.client.WriteResult;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,10 +83,18 @@ public final class ItemCommand {
                     List<String> words)
             throws IOException {
         try (KvasirClient client = connection.open()) {
-            KeySchema schema = client.describeTable(table).keySchema();
-            PutItem item = PutItem.into(table, new KeyText(schema, screen).item(orInput(words)));
+            TableDescription description = client.describeTable(table);
+            KeySchema schema = description.keySchema();
+            Item given =
+                    new KeyText(schema, screen)
+                            .item(
+                                    orInput(words),
+                                    ValueTypes.of(screen, Optional.of(description))::assigned);
+            ValueTypes types = conditions.types(client, description, given);
+            PutItem item = PutItem.into(table, given);
             item = consumption.isWanted() ? item.exactCapacity() : item;
-            PutItem put = returningOld(conditions.apply(item, schema, placeholders), returnOld);
+            Definitions defined = conditions.placeholders(placeholders, types, List.of());
+            PutItem put = returningOld(conditions.apply(item, schema, types, defined), returnOld);
             print(output, consumption, conditions.write(screen, output, () -> client.put(put)));
             conditions.session().printToken(screen);
         }
@@ -125,7 +138,7 @@ public final class ItemCommand {
                 get = get.attributes(attributes.toArray(String[]::new));
             }
             if (projection != null) {
-                get = get.projection(placeholders.in(projection));
+                get = get.projection(placeholders.namesOnly().in(projection));
             }
             GetResult result = client.get(get);
             consumption.print(screen, result.info());
@@ -154,11 +167,15 @@ public final class ItemCommand {
             @Parameters(index = "0", paramLabel = "TABLE") String table,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY") List<String> key) {
         try (KvasirClient client = connection.open()) {
-            KeySchema schema = client.describeTable(table).keySchema();
-            DeleteItem item = DeleteItem.from(table, new KeyText(schema, screen).key(key));
+            TableDescription description = client.describeTable(table);
+            KeySchema schema = description.keySchema();
+            Item given = new KeyText(schema, screen).key(key);
+            ValueTypes types = conditions.types(client, description, given);
+            DeleteItem item = DeleteItem.from(table, given);
             item = consumption.isWanted() ? item.exactCapacity() : item;
+            Definitions defined = conditions.placeholders(placeholders, types, List.of());
             DeleteItem delete =
-                    returningOld(conditions.apply(item, schema, placeholders), returnOld);
+                    returningOld(conditions.apply(item, schema, types, defined), returnOld);
             print(
                     output,
                     consumption,

@@ -8,12 +8,15 @@ import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.Paging;
 import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.Sample;
 import io.kvasir.cli.option.SortKeyOptions;
+import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.Query;
 import io.kvasir.client.TableDescription;
+import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.key.KeySchema;
@@ -72,7 +75,13 @@ public final class QueryCommand implements Callable<Integer> {
             KeySchema schema = order.schema(description);
             KeyText keys = new KeyText(schema, screen);
             Query query = sortKey.apply(ofPartition(order.partitionKey(description)), keys);
-            query = reading.apply(paging.apply(query, placeholders));
+            query = reading.apply(query);
+            Sample sample = Sample.of(client, query, Sample.ITEMS_USUAL);
+            query =
+                    paging.apply(
+                            query,
+                            placeholders,
+                            ValueTypes.of(screen, Optional.of(description)).checkedAgainst(sample));
             List<String> first = new ArrayList<>(List.of(schema.partitionKey().name()));
             schema.sortKey().map(KeyAttribute::name).ifPresent(first::add);
             for (PageResult page : client.pages(backward ? query.descending() : query)) {
@@ -94,8 +103,8 @@ public final class QueryCommand implements Callable<Integer> {
         }
         String names = String.join(", ", attributes.stream().map(KeyAttribute::name).toList());
         String problem =
-                "expected %d value(s) for the partition key (%s), but got %d"
-                        .formatted(attributes.size(), names, values.size());
+                "expected %s for the partition key (%s), but got %d"
+                        .formatted(Plural.of(attributes.size(), "value"), names, values.size());
         if (values.size() < attributes.size()) {
             throw new InvalidArgumentException(problem);
         }

@@ -7,14 +7,18 @@ import io.kvasir.cli.option.IndexOption;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.Paging;
 import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.Sample;
+import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.Scan;
+import io.kvasir.client.TableDescription;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,10 +64,16 @@ public final class ScanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (KvasirClient client = connection.open()) {
-            KeySchema schema = order.schema(client.describeTable(table));
+            TableDescription description = client.describeTable(table);
+            KeySchema schema = order.schema(description);
             Scan scan = Scan.of(table).segment(segment, segments);
-            scan = order.index().map(scan::index).orElse(scan);
-            scan = reading.apply(paging.apply(scan, placeholders));
+            scan = reading.apply(order.index().map(scan::index).orElse(scan));
+            Sample sample = Sample.of(client, scan, Sample.ITEMS_USUAL);
+            scan =
+                    paging.apply(
+                            scan,
+                            placeholders,
+                            ValueTypes.of(screen, Optional.of(description)).checkedAgainst(sample));
             List<String> first = new ArrayList<>(List.of(schema.partitionKey().name()));
             schema.sortKey().map(KeyAttribute::name).ifPresent(first::add);
             for (PageResult page : client.pages(scan)) {

@@ -6,11 +6,13 @@ import io.kvasir.cli.option.ConsistencyOptions;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.PlaceholderOptions;
 import io.kvasir.cli.option.ValueText;
+import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.SearchResult;
 import io.kvasir.client.SearchVectors;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.expression.ExpressionKind;
 import io.kvasir.model.vector.Vectors;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -76,10 +78,16 @@ public final class SearchCommand implements Callable<Integer> {
         SearchVectors search =
                 SearchVectors.of(table, index, components, topK)
                         .attributes(attributes.toArray(String[]::new));
-        if (condition != null) {
-            search = search.where(placeholders.in(condition));
-        }
         try (KvasirClient client = connection.open()) {
+            if (condition != null) {
+                ValueTypes types =
+                        ValueTypes.of(screen, ValueTypes.describeIfAllowed(client, table));
+                search =
+                        search.where(
+                                placeholders
+                                        .typed(types, ExpressionKind.SEARCH_CONDITION, condition)
+                                        .in(condition));
+            }
             SearchResult result = client.search(reading.apply(search));
             output.matches(screen, result);
             consumption.print(screen, result.info());

@@ -5,7 +5,7 @@ import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.ConsistencyOptions;
 import io.kvasir.cli.option.Contexts;
 import io.kvasir.cli.option.Output;
-import io.kvasir.cli.option.ValueText;
+import io.kvasir.cli.option.StatementParameters;
 import io.kvasir.cli.sql.ClusterCatalog;
 import io.kvasir.cli.sql.SqlScript;
 import io.kvasir.cli.sql.SqlShell;
@@ -23,7 +23,6 @@ import io.kvasir.client.StatementResult;
 import io.kvasir.client.TransactResult;
 import io.kvasir.client.TransactionCanceledException;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +55,8 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(
             names = "--param",
             paramLabel = "VALUE",
-            description = "The value of the next ? placeholder: JSON, or bare text.")
+            description =
+                    "The value of the next ? placeholder: JSON, or bare text. A value for a key takes the key's type.")
     private List<String> parameters = List.of();
 
     @Option(
@@ -108,8 +108,8 @@ public final class SqlCommand implements Callable<Integer> {
         if (statements.size() > 1 && !batch && !transaction) {
             throw new InvalidArgumentException("several statements need --batch or --transaction");
         }
-        List<Statement> parsed = parsed();
         try (KvasirClient client = connection.open()) {
+            List<Statement> parsed = parsed(client);
             if (transaction) {
                 return transaction(client, parsed);
             }
@@ -190,17 +190,17 @@ public final class SqlCommand implements Callable<Integer> {
     }
 
     /// Assigns the parameters to the statements' `?` placeholders in order.
-    private List<Statement> parsed() {
-        ValueText parser = new ValueText(screen);
-        List<AttributeValue> left =
-                new ArrayList<>(
-                        parameters.stream().map(text -> parser.value("--param", text)).toList());
+    private List<Statement> parsed(KvasirClient client) {
+        StatementParameters parser = new StatementParameters(screen, client, reading);
+        List<String> left = new ArrayList<>(parameters);
         List<Statement> parsed = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
             boolean isLast = i == statements.size() - 1;
             int marks = isLast ? left.size() : questionMarks(statements.get(i));
-            List<AttributeValue> own = left.subList(0, Math.min(marks, left.size()));
-            parsed.add(new Statement(statements.get(i), own, returnOnFailure));
+            List<String> own = left.subList(0, Math.min(marks, left.size()));
+            parsed.add(
+                    new Statement(
+                            statements.get(i), parser.of(statements.get(i), own), returnOnFailure));
             own.clear();
         }
         return parsed;

@@ -6,13 +6,17 @@ import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.KeyText;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.PlaceholderOptions;
+import io.kvasir.cli.option.PlaceholderOptions.Definitions;
 import io.kvasir.cli.option.ValueText;
+import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.ReturnValues;
+import io.kvasir.client.TableDescription;
 import io.kvasir.client.UpdateItem;
 import io.kvasir.client.UpdateItem.Clause;
 import io.kvasir.client.WriteResult;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -85,14 +89,18 @@ public final class UpdateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (KvasirClient client = connection.open()) {
-            KeySchema schema = client.describeTable(table).keySchema();
-            UpdateItem update = UpdateItem.in(table, new KeyText(schema, screen).key(key));
+            TableDescription description = client.describeTable(table);
+            KeySchema schema = description.keySchema();
+            Item given = new KeyText(schema, screen).key(key);
+            ValueTypes types = conditions.types(client, description, given);
+            Definitions defined = conditions.placeholders(placeholders, types, setExpressions);
+            UpdateItem update = UpdateItem.in(table, given);
             ValueText parser = new ValueText(screen);
             for (var each : parser.assignments(set).entrySet()) {
-                update = update.set(each.getKey(), parser.value(each.getKey(), each.getValue()));
+                update = update.set(each.getKey(), types.assigned(each.getKey(), each.getValue()));
             }
             for (String actions : setExpressions) {
-                update = update.with(Clause.SET, placeholders.in(actions));
+                update = update.with(Clause.SET, defined.in(actions));
             }
             for (String attribute : remove) {
                 update = update.remove(attribute);
@@ -111,7 +119,7 @@ public final class UpdateCommand implements Callable<Integer> {
             }
             update = consumption.isWanted() ? update.exactCapacity() : update;
             UpdateItem whole =
-                    conditions.apply(update, schema, placeholders).returning(returnValues);
+                    conditions.apply(update, schema, types, defined).returning(returnValues);
             WriteResult written = conditions.write(screen, output, () -> client.update(whole));
             consumption.print(screen, written.info());
             written.attributes().ifPresent(item -> output.item(screen, item));

@@ -1,12 +1,23 @@
 package io.kvasir.cli.option;
 
+import io.kvasir.cli.option.PlaceholderOptions.Definitions;
 import io.kvasir.cli.option.ValueText.Assignment;
+import io.kvasir.cli.option.ValueUses.Role;
+import io.kvasir.cli.option.ValueUses.Use;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ConditionFailedException;
 import io.kvasir.client.Expression;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.TableDescription;
 import io.kvasir.client.WriteRequest;
+import io.kvasir.model.expression.ExpressionKind;
+import io.kvasir.model.expression.Path;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -47,14 +58,30 @@ public final class Conditions {
 
     @Mixin private SessionOption session;
 
-    private final ValueText parser;
+    private final Screen screen;
 
     public Conditions(Screen screen) {
-        this.parser = new ValueText(screen);
+        this.screen = screen;
+    }
+
+    /// The types for a write's values, checked against the item that it would replace.
+    ///
+    /// @param item the item or its key
+    public ValueTypes types(KvasirClient client, TableDescription table, Item item) {
+        LinkedHashMap<String, AttributeValue> key = new LinkedHashMap<>(item.attributes());
+        key.keySet().removeIf(name -> !table.keySchema().isKeyAttribute(name));
+        return ValueTypes.of(screen, Optional.of(table))
+                .checkedAgainst(Sample.ofItem(client, table.name(), new Item(key)));
+    }
+
+    /// The placeholders of the condition, and of an update's SET clauses.
+    public Definitions placeholders(
+            PlaceholderOptions options, ValueTypes types, List<String> setActions) {
+        return options.typed(types, ExpressionKind.CONDITION, condition, setActions);
     }
 
     public <T extends WriteRequest<T>> T apply(
-            T request, KeySchema schema, PlaceholderOptions placeholders) {
+            T request, KeySchema schema, ValueTypes types, Definitions placeholders) {
         T write = request;
         String key = schema.partitionKey().name();
         if (ifNotExists) {
@@ -65,11 +92,10 @@ public final class Conditions {
         }
         for (String each : equal) {
             Assignment assignment = Assignment.parse(each);
-            write =
-                    write.onlyIf(
-                            Expression.equalTo(
-                                    assignment.name(),
-                                    parser.value(assignment.name(), assignment.value())));
+            Use use = new Use(Path.of(assignment.name()), Role.COMPARED);
+            AttributeValue value =
+                    types.value("--if " + assignment.name(), assignment.value(), List.of(use));
+            write = write.onlyIf(Expression.equalTo(assignment.name(), value));
         }
         if (condition != null) {
             write = write.onlyIf(placeholders.in(condition));

@@ -16,8 +16,12 @@ public final class Confirmation {
             description = "Skip the confirmation prompt, which appears only on a terminal.")
     private boolean isGiven;
 
+    public boolean willAsk(Screen screen) {
+        return !isGiven && screen.isErrTerminal() && Screen.isInputTerminal();
+    }
+
     public boolean isGiven(Screen screen, String prompt) throws IOException {
-        if (isGiven || !screen.isErrTerminal() || !Screen.isInputTerminal()) {
+        if (!willAsk(screen)) {
             return true;
         }
         screen.err().print(prompt + " [y/N] ");

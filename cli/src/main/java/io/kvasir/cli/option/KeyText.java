@@ -13,6 +13,7 @@ import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /// A parser of keys and items in command-line arguments. Key attributes take their types from the
@@ -34,11 +35,22 @@ public final class KeyText {
     /// @throws InvalidArgumentException if the arguments are in neither form, or lack a key
     ///   attribute
     public Item item(List<String> words) {
+        return item(words, parser::value);
+    }
+
+    /// @param others parses the value of a non-key attribute, given its name and text
+    public Item item(List<String> words, BiFunction<String, String, AttributeValue> others) {
         if (words.size() == 1 && words.getFirst().stripLeading().startsWith("{")) {
             return requireKey(JsonItems.read(words.getFirst(), JsonFormat.AUTO));
         }
         LinkedHashMap<String, AttributeValue> attributes = new LinkedHashMap<>();
-        parser.assignments(words).forEach((name, text) -> attributes.put(name, value(name, text)));
+        parser.assignments(words)
+                .forEach((name, text) ->
+                        attributes.put(
+                                name,
+                                schema.isKeyAttribute(name)
+                                        ? keyValue(name, text)
+                                        : others.apply(name, text)));
         return requireKey(new Item(attributes));
     }
 
@@ -111,14 +123,10 @@ public final class KeyText {
                 .orElseThrow(() -> new InvalidArgumentException("the table has no sort key"));
     }
 
-    private AttributeValue value(String name, String text) {
-        if (schema.partitionKey().name().equals(name)) {
-            return ofType(schema.partitionKey(), text);
-        }
-        if (schema.isKeyAttribute(name)) {
-            return sortKey(text);
-        }
-        return parser.value(name, text);
+    private AttributeValue keyValue(String name, String text) {
+        return schema.partitionKey().name().equals(name)
+                ? ofType(schema.partitionKey(), text)
+                : sortKey(text);
     }
 
     private AttributeValue ofType(KeyAttribute attribute, String text) {

@@ -2,6 +2,7 @@ package io.kvasir.cli.option;
 
 import io.kvasir.client.Cursor;
 import io.kvasir.client.PageRequest;
+import io.kvasir.model.expression.ExpressionKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -45,7 +46,10 @@ public final class Paging {
     @Option(names = "--count", description = "Print only the number of items.")
     private boolean count;
 
-    public <T extends PageRequest<T>> T apply(T request, PlaceholderOptions placeholders) {
+    public <T extends PageRequest<T>> T apply(
+            T request, PlaceholderOptions options, ValueTypes types) {
+        PlaceholderOptions.Definitions placeholders =
+                options.typed(types, ExpressionKind.FILTER, filter);
         T page = request;
         if (limit > 0) {
             page = page.limit(limit);

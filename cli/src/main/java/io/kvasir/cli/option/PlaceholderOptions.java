@@ -2,8 +2,17 @@ package io.kvasir.cli.option;
 
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Expression;
+import io.kvasir.model.expression.ConditionExpression;
+import io.kvasir.model.expression.ExpressionKind;
+import io.kvasir.model.expression.Operand;
+import io.kvasir.model.expression.UpdateExpression;
+import io.kvasir.model.item.AttributeValue;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Options that define the `#name` and `:value` placeholders of expressions.
@@ -17,7 +26,8 @@ public final class PlaceholderOptions {
     @Option(
             names = "--value",
             paramLabel = ":NAME=VALUE",
-            description = "Define an expression attribute value: JSON, or bare text.")
+            description =
+                    "Define an expression attribute value: JSON, or bare text. A value for a key takes the key's type.")
     private List<String> values = List.of();
 
     private final ValueText parser;
@@ -26,21 +36,57 @@ public final class PlaceholderOptions {
         this.parser = new ValueText(screen);
     }
 
-    /// The expression, bound to the placeholders that it uses.
-    public Expression in(String text) {
-        Expression expression = Expression.of(text);
-        for (var name : parser.assignments(names).entrySet()) {
-            if (uses(text, name.getKey())) {
-                expression = expression.name(name.getKey(), name.getValue());
-            }
+    /// The definitions of one request's placeholders.
+    public record Definitions(Map<String, String> names, Map<String, AttributeValue> values) {
+        /// The expression, bound to the placeholders that it uses.
+        public Expression in(String text) {
+            return new Expression(text, usedIn(text, names), usedIn(text, values));
         }
-        for (var value : parser.assignments(values).entrySet()) {
-            String name = value.getKey();
-            if (uses(text, name)) {
-                expression = expression.value(name, parser.value(name, value.getValue()));
-            }
+
+        private static <V> Map<String, V> usedIn(String text, Map<String, V> all) {
+            Map<String, V> used = new LinkedHashMap<>(all);
+            used.keySet().removeIf(placeholder -> !uses(text, placeholder));
+            return used;
         }
-        return expression;
+    }
+
+    /// The definitions for a projection, which has no values.
+    public Definitions namesOnly() {
+        return new Definitions(parser.assignments(names), Map.of());
+    }
+
+    /// The definitions for a request with at most one condition or filter.
+    public Definitions typed(ValueTypes types, ExpressionKind kind, @Nullable String condition) {
+        return typed(types, kind, condition, List.of());
+    }
+
+    /// A placeholder has one value in a request, so all its expressions determine the type.
+    ///
+    /// @param setActions SET clauses without the keyword
+    /// @throws InvalidArgumentException if an expression is malformed, or a value cannot have the
+    ///   type of its key
+    Definitions typed(
+            ValueTypes types,
+            ExpressionKind kind,
+            @Nullable String condition,
+            List<String> setActions) {
+        Map<String, String> attributes = parser.assignments(names);
+        String all = Objects.requireNonNullElse(condition, "") + " " + String.join(" ", setActions);
+        Map<String, String> texts = Definitions.usedIn(all, parser.assignments(values));
+        ValueUses uses = new ValueUses(attributes);
+        if (!texts.isEmpty()) {
+            if (condition != null && !condition.isEmpty()) {
+                uses.add(ConditionExpression.parse(kind, condition).condition());
+            }
+            setActions.forEach(
+                    each -> UpdateExpression.parse("SET " + each).actions().forEach(uses::add));
+        }
+        Map<String, AttributeValue> typed = new LinkedHashMap<>();
+        texts.forEach((name, text) ->
+                typed.put(
+                        name,
+                        types.value(name, text, uses.of(new Operand.ValuePlaceholder(name)))));
+        return new Definitions(attributes, typed);
     }
 
     /// The placeholders that are defined, but missing from an expression.

@@ -1,5 +1,6 @@
 package io.kvasir.cli.option;
 
+import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -67,6 +68,14 @@ public final class ValueText {
                 && !number.value().toString().equals(text)) {
             screen.warn(name + ": '" + text + "' is taken as the number " + number.value());
         }
+    }
+
+    /// A value as JSON, with its type: `"10001" (S)`.
+    public static String shown(AttributeValue value) {
+        return JsonItems.written(json -> JsonItems.writeValue(json, value, JsonFormat.PLAIN))
+                + " ("
+                + value.typeName()
+                + ")";
     }
 
     /// A `NAME=VALUE` argument, split at the first `=`.

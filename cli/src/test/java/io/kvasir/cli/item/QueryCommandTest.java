@@ -26,7 +26,7 @@ class QueryCommandTest {
         List<KeyAttribute> key = List.of(ARTIST, YEAR);
 
         assertThatThrownBy(() -> QueryCommand.requireValueCount(key, List.of("Nina")))
-                .hasMessage("expected 2 value(s) for the partition key (Artist, Year), but got 1");
+                .hasMessage("expected 2 values for the partition key (Artist, Year), but got 1");
         assertThatCode(() -> QueryCommand.requireValueCount(key, List.of("Nina", "1965")))
                 .doesNotThrowAnyException();
     }

@@ -2,6 +2,7 @@ package io.kvasir.model.expression.partiql;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition;
+import io.kvasir.model.expression.OperandRules;
 import io.kvasir.model.expression.UpdateAction;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -19,7 +20,13 @@ public sealed interface Statement {
     /// @throws InvalidArgumentException if the statement is malformed, or has more `?` than
     ///   parameters
     static Statement parse(String text, List<AttributeValue> parameters) {
-        return new StatementParser(text, parameters).statement();
+        return new StatementParser(text, parameters, OperandRules::check).statement();
+    }
+
+    /// Like [#parse], without checking the types of operands. It shows where the parameters are
+    /// used while their values are still unknown.
+    static Statement parseUnchecked(String text, List<AttributeValue> parameters) {
+        return new StatementParser(text, parameters, condition -> {}).statement();
     }
 
     /// A SELECT statement.

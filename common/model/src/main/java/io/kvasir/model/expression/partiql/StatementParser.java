@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The clause-by-clause parser of PartiQL statements.
@@ -25,9 +26,9 @@ final class StatementParser {
     private final WhereParser whereParser;
     private int operators;
 
-    StatementParser(String text, List<AttributeValue> parameters) {
+    StatementParser(String text, List<AttributeValue> parameters, Consumer<Condition> check) {
         this.reader = new StatementReader(text, parameters);
-        this.whereParser = new WhereParser(reader);
+        this.whereParser = new WhereParser(reader, check);
     }
 
     Statement statement() {

@@ -10,12 +10,12 @@ import io.kvasir.model.expression.Operand.Constant;
 import io.kvasir.model.expression.Operand.FunctionCall;
 import io.kvasir.model.expression.Operand.PathOperand;
 import io.kvasir.model.expression.Operand.Truth;
-import io.kvasir.model.expression.OperandRules;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.BoolValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// The parser of WHERE conditions. From lowest precedence: OR, AND, NOT, comparisons.
 final class WhereParser {
     private final StatementReader reader;
+    private final Consumer<Condition> check;
 
-    WhereParser(StatementReader reader) {
+    /// @param check applied to each comparison and function call
+    WhereParser(StatementReader reader, Consumer<Condition> check) {
         this.reader = reader;
+        this.check = check;
     }
 
     Condition condition() {
@@ -99,8 +102,8 @@ final class WhereParser {
         };
     }
 
-    private static Condition checked(Condition condition) {
-        OperandRules.check(condition);
+    private Condition checked(Condition condition) {
+        check.accept(condition);
         return condition;
     }
 
