@@ -21,15 +21,19 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
     /// Call this on the channel's event loop, once the response is written.
     static void begin(Channel channel) {
         if (!(channel instanceof DuplexChannel socket) || !channel.isActive()) {
-            var _ = channel.close();
+            close(channel);
             return;
         }
         channel.pipeline().addFirst(new LingeringClose());
         channel.config().setAutoRead(true);
         var _ = socket.shutdownOutput();
         Future<?> timeout =
-                channel.eventLoop().schedule(() -> channel.close(), SECONDS_MAX, TimeUnit.SECONDS);
+                channel.eventLoop().schedule(() -> close(channel), SECONDS_MAX, TimeUnit.SECONDS);
         channel.closeFuture().addListener(_ -> timeout.cancel(false));
+    }
+
+    private static void close(Channel channel) {
+        var _ = channel.close();
     }
 
     @Override
@@ -40,7 +44,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext on, Object event) {
         if (event == HttpConnection.Event.SERVER_CLOSES) {
-            var _ = on.close();
+            close(on.channel());
         } else {
             on.fireUserEventTriggered(event);
         }
