@@ -71,7 +71,7 @@ class SalvageIT {
         corrupt(stored, "**.sst");
         corrupt(logged, "**/{log_*,journal/*}");
         cluster.startAll();
-        recover(" and 1 log entries");
+        recover(" and 1 log entry ");
     }
 
     @Test

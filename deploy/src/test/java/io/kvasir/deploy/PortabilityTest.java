@@ -61,6 +61,7 @@ class PortabilityTest {
                 .map(file -> file.getFileName().toString())
                 .as("readers of /proc or /sys, each of which needs a fallback")
                 .containsExactlyInAnyOrder(
+                        "ArgumentEncoding.java",
                         "HeldByCluster.java",
                         "ProcessIdentity.java",
                         "Screen.java",
