@@ -335,6 +335,16 @@ class TransferIT {
     }
 
     @Test
+    void compressedImportSkipsEmptyMarkers() throws IOException {
+        bucket.put("marked/_SUCCESS", new byte[0]);
+        ImportTableRequest request =
+                request("Marked", "marked", "DYNAMODB_JSON")
+                        .copy(same -> same.inputCompressionType("GZIP"));
+
+        assertThat(imported(request).failureMessage()).isNull();
+    }
+
+    @Test
     void importTakesAtMostOneFinishedExport() throws IOException {
         String first = "several/AWSDynamoDB/01700000000000-0000000a/";
         bucket.put(first + "_started", new byte[0]);
