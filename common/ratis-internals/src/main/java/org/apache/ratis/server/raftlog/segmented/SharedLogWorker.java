@@ -353,6 +353,10 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
             }
         }
         drop(error);
+        if (closing) {
+            // This may have been the turn that was to close the log.
+            end();
+        }
     }
 
     private void drop(IOException error) {
