@@ -152,7 +152,8 @@ public final class ReplicaPlanner {
         ReplicaStatus status = replicas.status().get();
         boolean member = status.members().stream().anyMatch(each -> each.replica().equals(self));
         return switch (status.role()) {
-            case STOPPED -> !member || isGone;
+            // A stopped log reports no members, whether it was removed or has failed.
+            case STOPPED -> isGone;
             case LEADER -> false;
             case FOLLOWER, CANDIDATE, LEARNER ->
                     !member

@@ -150,22 +150,29 @@ final class SimulatedReplica implements ReplicatedLog {
 
     @Override
     public Leadership leadership() {
+        if (!running) {
+            return new Leadership(0, Optional.empty(), false);
+        }
         return new Leadership(
                 disk.term(),
                 leader.map(Member::replica),
                 leaderState != null && leaderState.isReady());
     }
 
+    /// As with Ratis, a stopped replica knows no term, leader or members, and only a member has an
+    /// age of its last contact.
     @Override
     public ReplicaStatus status() {
+        ReplicaStatus.Role role = role();
+        boolean isMember = running && role != ReplicaStatus.Role.LEARNER;
         return new ReplicaStatus(
                 leadership(),
-                role(),
+                role,
                 commitIndex,
                 applied.index(),
-                configuration().members(),
+                running ? configuration().members() : List.of(),
                 leaderState == null ? new LinkedHashMap<>() : leaderState.progress(),
-                simulation.nanoTime() - contactNanos());
+                isMember ? simulation.nanoTime() - contactNanos() : Long.MAX_VALUE);
     }
 
     private ReplicaStatus.Role role() {
