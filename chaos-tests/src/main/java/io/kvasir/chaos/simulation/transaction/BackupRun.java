@@ -88,6 +88,10 @@ public final class BackupRun extends TransactionScenario {
     private static final int WORK_PAUSE_MS_MAX = 2_000;
     private static final int DELAY_MS_MAX = 4;
     private static final int CLOCK_ERROR_MS = 2_000;
+
+    /// How much older than an accepted restore time its oldest unarchived change can be.
+    private static final Duration UNARCHIVED_MAX = Duration.ofMinutes(2).plusMillis(CLOCK_ERROR_MS);
+
     private static final Duration RULES_PAUSE_MAX = Duration.ofMillis(300);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(13);
     private static final RouterFaults ROUTER_FAULTS =
@@ -407,15 +411,29 @@ public final class BackupRun extends TransactionScenario {
                             filling.get(keyspace).point(),
                             keyspace,
                             1 + keyspace % PARTS_MAX);
-            if (!parts.failure().isEmpty() && filling.containsKey(keyspace)) {
-                violations.add("a restore failed: " + parts.failure());
-            } else if (!parts.isComplete()) {
+            if (parts.failure().isEmpty() && !parts.isComplete()) {
                 return parts.again();
             }
-            Optional.ofNullable(filling.remove(keyspace)).ifPresent(restores::add);
+            // Another worker may have ended the restore meanwhile.
+            Restored ended = filling.remove(keyspace);
+            if (ended != null && parts.isComplete()) {
+                restores.add(ended);
+            } else if (ended != null) {
+                judgeFailedRestore(ended.point(), parts.failure());
+            }
         }
         ranges.parts().delete(lease);
         return JobResult.DELETED;
+    }
+
+    /// A restore may fail only if an outage outlasted the changes that it needs, and must say so.
+    private void judgeFailedRestore(RestorePoint point, String error) {
+        simulation.count("a restore fails");
+        long ageMs = clocks.now().toEpochMilli() - Versions.millis(point.getVersion());
+        if (!error.contains("has a gap")
+                || ageMs < SimulatedTables.RETENTION.minus(UNARCHIVED_MAX).toMillis()) {
+            violations.add("a restore failed after " + ageMs + " ms: " + error);
+        }
     }
 
     /// Retries after injected failures without logging them, and reports all others.
@@ -504,6 +522,11 @@ public final class BackupRun extends TransactionScenario {
                     restored.put(item.getKey(), item.getItem());
                 }
                 hasMore = cursor.hasNext();
+            } catch (RequestFailedException e) {
+                if (e.code() == ErrorCode.INVALID_RESTORE_TIME) {
+                    judgeFailedRestore(point, e.failure().message());
+                }
+                throw e;
             }
         }
         simulation.trace("restored " + point.getVersion() + " " + restored.items().values());

@@ -12,6 +12,15 @@ class BackupSimulationIT {
         Seeds.each(3, seed -> assertThat(new BackupRun(seed).run().failures()).isEmpty());
     }
 
+    /// With this seed, the latest state is accepted, and leaves the change log unarchived.
+    @Test
+    void restoreThatFallsIntoAGapFailsAndSaysSo() {
+        BackupRun run = new BackupRun(new Seed(0xaccff9903175e504L));
+
+        assertThat(run.run().failures()).isEmpty();
+        assertThat(run.simulation().countOf("a restore fails")).isPositive();
+    }
+
     @Test
     void archiveVerifiesAfterAnInterruptedGarbageCollection() {
         assertThat(new BackupRun(new Seed(0xe04770ca423dac38L)).run().failures()).isEmpty();

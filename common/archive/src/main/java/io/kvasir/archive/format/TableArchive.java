@@ -270,6 +270,12 @@ public final class TableArchive {
                 "is missing");
     }
 
+    /// Whether a version was never archived, as opposed to archived and lost.
+    public boolean isInGap(long version) {
+        return withTimeline(
+                timeline -> timeline.isInGap(version) && lostManifests(timeline).isEmpty());
+    }
+
     /// Describes a lost or corrupt manifest that makes times unrestorable. It reads few manifests.
     public Optional<String> corruption() {
         try {

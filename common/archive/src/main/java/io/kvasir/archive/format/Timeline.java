@@ -100,6 +100,11 @@ public final class Timeline {
         return basesFor(version).stream().findFirst();
     }
 
+    /// Whether a version is later than a base, but the log from that base ends before it.
+    boolean isInGap(long version) {
+        return baseFor(version).isEmpty() && bases.stream().anyMatch(base -> base.to() <= version);
+    }
+
     /// Returns all bases from which a version can be restored, newest first.
     List<Span> basesFor(long version) {
         return bases.reversed().stream()

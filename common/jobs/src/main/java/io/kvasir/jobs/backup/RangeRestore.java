@@ -62,7 +62,8 @@ public record RangeRestore(BackupContext context) implements JobHandler {
         } catch (CorruptArchiveException e) {
             return JobResult.failed(String.valueOf(e.getMessage()));
         } catch (RequestFailedException e) {
-            if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+            if (e.code() != ErrorCode.PRECONDITION_FAILED
+                    && e.code() != ErrorCode.INVALID_RESTORE_TIME) {
                 throw e;
             }
             return JobResult.failed(e.failure().message());

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -391,11 +392,9 @@ public final class RestorePoints {
         if (!point.getBackupId().isEmpty()) {
             return context.catalog(point.getArchive()).items(point.getBackupId(), keys);
         }
-        return pinned(
-                point,
-                () ->
-                        archive(point)
-                                .items(archived(point), keys, damage -> renewBase(point, damage)));
+        LongFunction<Cursor<ArchiveRecord>> reader =
+                version -> archive(point).items(version, keys, damage -> renewBase(point, damage));
+        return pinned(point, () -> open(point, reader));
     }
 
     private void renewBase(RestorePoint point, CorruptArchiveException damage) {
@@ -427,12 +426,9 @@ public final class RestorePoints {
 
     /// Returns the net changes after `from` and up to `to`, in key order.
     public Cursor<ItemChange> changes(RestorePoint from, RestorePoint to, KeySelection keys) {
-        return pinned(
-                from,
-                () -> {
-                    long until = archived(to);
-                    return archive(to).changes(Math.min(from.getVersion(), until), until, keys);
-                });
+        LongFunction<Cursor<ItemChange>> reader =
+                until -> archive(to).changes(Math.min(from.getVersion(), until), until, keys);
+        return pinned(from, () -> open(to, reader));
     }
 
     /// Archives the log up to a point if necessary, and returns an archived version with its state.
@@ -463,6 +459,25 @@ public final class RestorePoints {
                             .extend(point.getVersion()));
         }
         return point.getVersion();
+    }
+
+    /// Opens a reader of the state at a point.
+    ///
+    /// A recent time is accepted while its changes are only in the nodes' change log. If they leave
+    /// it before they are archived, that time falls into a gap of an archive that is intact.
+    private <T> Cursor<T> open(RestorePoint point, LongFunction<Cursor<T>> reader) {
+        long version = archived(point);
+        try {
+            return reader.apply(version);
+        } catch (CorruptArchiveException e) {
+            if (!archive(point).isInGap(version)) {
+                throw e;
+            }
+            throw new RequestFailedException(
+                    ErrorCode.INVALID_RESTORE_TIME,
+                    "table %s cannot be restored to %s: its recovery has a gap there, because the change log was trimmed or switched off before that time was archived"
+                            .formatted(point.getTable().getName(), Versions.instant(version)));
+        }
     }
 
     private <T> Cursor<T> pinned(RestorePoint point, Supplier<Cursor<T>> opener) {

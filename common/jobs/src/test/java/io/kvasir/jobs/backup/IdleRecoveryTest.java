@@ -6,8 +6,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.HashRanges;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.jobs.Job;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.MemoryJobStore;
@@ -25,6 +27,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.RestorePart;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.RecoveryWindow;
@@ -129,6 +132,26 @@ class IdleRecoveryTest {
 
         assertThat(windows()).hasSize(2);
         assertThat(windows().getFirst().getToMs()).isEqualTo(idleMs);
+    }
+
+    @Test
+    void anAcceptedTimeThatFallsIntoAGapFailsItsRestoreAtOnceAndBlamesNoObject() {
+        now = now.plusSeconds(5);
+        RestorePoint accepted = points.resolve(RestoreSource.newBuilder().setTable(TABLE).build());
+        logs.since = Versions.endOf(logs.write());
+        now = now.plusSeconds(5);
+        RestorePart.Builder part =
+                RestorePart.newBuilder().setPoint(accepted).setRange(HashRanges.of(1).getFirst());
+        jobs.create(RangeRestore.KIND, "part", part.build());
+
+        jobs.get(RangeRestore.KIND, "part")
+                .flatMap(jobs::acquire)
+                .orElseThrow()
+                .run(new RangeRestore(context));
+
+        Job failed = jobs.get(RangeRestore.KIND, "part").orElseThrow();
+        assertThat(failed.status()).isEqualTo(Job.Status.FAILED);
+        assertThat(failed.error()).contains("has a gap").doesNotContain("missing");
     }
 
     @Test
