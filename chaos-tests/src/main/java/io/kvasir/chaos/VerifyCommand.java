@@ -307,7 +307,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 Simulations.run(
                         base,
                         seeds,
-                        worlds == null ? EnumSet.allOf(World.class) : EnumSet.copyOf(worlds),
+                        worlds == null ? World.distinct() : EnumSet.copyOf(worlds),
                         Runtime.getRuntime().availableProcessors());
         screen.out()
                 .println(

@@ -1,10 +1,14 @@
 package io.kvasir.chaos.simulation;
 
 import io.kvasir.chaos.simulation.cluster.RunResult;
+import io.kvasir.chaos.simulation.feature.Feature;
+import io.kvasir.chaos.simulation.feature.FeatureRun;
 import io.kvasir.chaos.simulation.transaction.BackupRun;
 import io.kvasir.chaos.simulation.transaction.TransactionRun;
 import io.kvasir.testkit.Seed;
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 
 /// A simulated scenario. Worlds are independent: drawing random numbers in one does not affect
@@ -14,20 +18,22 @@ public enum World {
     PARTITION(seed -> new PartitionRun(seed).run()),
     /// Routers that switch between lagging control planes.
     MAP(seed -> new MapRun(seed).run()),
-    /// Routers with stale maps that read a collection while its partition splits.
-    PAGES(seed -> new PageRun(seed).run()),
-    /// Items that expire while their partition splits and one clock is wrong.
-    EXPIRY(seed -> new TtlRun(seed).run()),
+    /// Tables with a random combination of features, under a random combination of faults.
+    FEATURES(seed -> FeatureRun.of(seed).run()),
+    /// `FEATURES`, with paginated reads of every table.
+    PAGES(Feature.PAGES),
+    /// `FEATURES`, with a TTL on every table.
+    EXPIRY(Feature.TTL),
     /// Nodes that get the cluster time from delayed heartbeats.
     CLOCKS(seed -> new ClockRun(seed).run()),
-    /// Tables that are counted while their partition splits and its leaders change.
-    COUNTS(seed -> new CountsRun(seed).run()),
-    /// A local index of a collection whose partitions split and merge.
-    LOCAL_INDEXES(seed -> new LocalIndexRun(seed).run()),
-    /// Global indexes while partitions of table and indexes split and merge.
-    GLOBAL_INDEXES(seed -> new GlobalIndexRun(seed).run()),
-    /// A stream of changes while partitions of its table split and merge.
-    STREAMS(seed -> new StreamRun(seed).run()),
+    /// Another name of `FEATURES`, which checks the counts of every table.
+    COUNTS(),
+    /// `FEATURES`, with a local index on every table.
+    LOCAL_INDEXES(Feature.LOCAL_INDEX),
+    /// `FEATURES`, with global indexes on every table.
+    GLOBAL_INDEXES(Feature.GLOBAL_INDEXES),
+    /// `FEATURES`, with a stream on every table.
+    STREAMS(Feature.STREAM),
     /// Caches of items and pages, with reordered responses, while partitions split and merge.
     CACHES(seed -> new CacheRun(seed).run()),
     /// A multi-active table in four regions that are cut off, join and leave.
@@ -42,8 +48,23 @@ public enum World {
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     private final Function<Seed, RunResult> scenario;
 
+    private final boolean isVariant;
+
     World(Function<Seed, RunResult> scenario) {
         this.scenario = scenario;
+        this.isVariant = false;
+    }
+
+    World(Feature... required) {
+        this.scenario = seed -> FeatureRun.of(seed, required).run();
+        this.isVariant = true;
+    }
+
+    /// The worlds that run unless some are selected: all but the variants of `FEATURES`.
+    public static Set<World> distinct() {
+        Set<World> worlds = EnumSet.allOf(World.class);
+        worlds.removeIf(world -> world.isVariant);
+        return worlds;
     }
 
     /// @throws AssertionError if the run does not finish

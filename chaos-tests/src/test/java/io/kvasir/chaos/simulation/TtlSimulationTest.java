@@ -6,20 +6,11 @@ import io.kvasir.node.partition.TtlSweep;
 import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.TtlTimes;
-import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TtlSimulationTest {
-    @Test
-    void deletesItemsOnlyAfterTheyExpire() {
-        for (long seed = 0; seed < 3; seed++) {
-            assertThat(new TtlRun(new Seed(seed)).run().failures()).as("seed %d", seed).isEmpty();
-        }
-    }
-
     @Test
     void deletesItemThatAnEarlierReleaseSweptPast() {
         SimulatedRegions world = new SimulatedRegions(new Simulation(new Seed(1)));
@@ -41,13 +32,5 @@ class TtlSimulationTest {
         world.expires = true;
         world.rounds(4);
         assertThat(RegionHistory.has(region, 0)).isFalse();
-    }
-
-    @Test
-    void detectsNodesThatTrustClockOneDayAhead() {
-        assertThat(LongStream.range(0, 10))
-                .anyMatch(seed ->
-                        new TtlRun(new Seed(seed), false).run().verdicts().get("expiry")
-                                instanceof Verdict.Violated);
     }
 }

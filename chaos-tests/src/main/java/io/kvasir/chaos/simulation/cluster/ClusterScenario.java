@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 /// share.
 public abstract class ClusterScenario extends Scenario {
     /// The timeout of a write.
-    protected static final Duration TIMEOUT = Duration.ofSeconds(2);
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     protected final SimulatedNodes nodes;
     protected final ScriptedControlPlane controlPlane;
@@ -43,6 +43,10 @@ public abstract class ClusterScenario extends Scenario {
 
     public final ScriptedControlPlane controlPlane() {
         return controlPlane;
+    }
+
+    public final SimulatedNodes nodes() {
+        return nodes;
     }
 
     @Override
@@ -65,7 +69,7 @@ public abstract class ClusterScenario extends Scenario {
         simulation.runFor(Duration.ofMillis(random.nextInt(msMax)));
     }
 
-    protected final void every(Duration pause, Runnable work) {
+    public final void every(Duration pause, Runnable work) {
         simulation.schedule(
                 pause,
                 () -> {
@@ -75,7 +79,7 @@ public abstract class ClusterScenario extends Scenario {
     }
 
     /// Repeats `work` after random pauses, for as long as `running` holds.
-    protected final void repeat(Duration pauseMax, BooleanSupplier running, Runnable work) {
+    public final void repeat(Duration pauseMax, BooleanSupplier running, Runnable work) {
         simulation.scheduleNanos(
                 random.nextLong(pauseMax.toNanos()),
                 () -> {
@@ -86,7 +90,7 @@ public abstract class ClusterScenario extends Scenario {
                 });
     }
 
-    protected final void await(BooleanSupplier condition, String otherwise) {
+    public final void await(BooleanSupplier condition, String otherwise) {
         if (!simulation.runUntil(condition, SimulatedNodes.SOON)) {
             throw new AssertionError(
                     otherwise
@@ -132,9 +136,9 @@ public abstract class ClusterScenario extends Scenario {
     ///
     /// @param done receives the outcome, unless the leader crashes
     /// @return false if the key has no leader
-    protected final boolean submit(WriteCommand command, Consumer<WriteOutcome> done) {
+    public final boolean submit(WriteCommand command, Consumer<WriteOutcome> done) {
         Optional<Replica> leader = controlPlane.leader(command.key());
-        long deadline = simulation.nanoTime() + TIMEOUT.toNanos();
+        long deadline = nodeNanos() + TIMEOUT.toNanos();
         leader.ifPresent(replica ->
                 simulation.when(
                         replica.proposer().submit(List.of(command), deadline),
@@ -145,8 +149,13 @@ public abstract class ClusterScenario extends Scenario {
         return leader.isPresent();
     }
 
+    /// The nodes' monotonic clock.
+    protected long nodeNanos() {
+        return simulation.nanoTime();
+    }
+
     /// The items that the leaders store in a range, by global key.
-    protected final SequencedMap<Bytes, StoredItem> storedItems(KeyRange range) {
+    public final SequencedMap<Bytes, StoredItem> storedItems(KeyRange range) {
         TreeMap<Bytes, StoredItem> items = new TreeMap<>();
         for (Replica leader : controlPlane.serving()) {
             KeyRange owned = leader.state().range().intersection(range);

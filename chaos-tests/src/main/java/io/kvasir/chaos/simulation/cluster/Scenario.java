@@ -84,7 +84,7 @@ public abstract class Scenario {
     protected abstract List<String> errors();
 
     /// Whether faults are being injected.
-    protected final boolean isFaulty() {
+    public final boolean isFaulty() {
         return faulty;
     }
 }

@@ -22,6 +22,7 @@ import io.kvasir.node.replica.SealedSource;
 import io.kvasir.replication.Member;
 import io.kvasir.routing.events.RoutingEvents;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,8 @@ public final class ScriptedControlPlane {
     private final Map<PartitionId, Neighbour> neighbours = new TreeMap<>();
 
     private final Set<PartitionId> merged = new TreeSet<>();
+    private Duration mergeDelayMax = SimulatedSealedSource.USUAL_DELAY_MAX;
+    private Optional<List<Partition>> staleMap = Optional.empty();
     private int splits;
     private int routers;
 
@@ -58,7 +61,7 @@ public final class ScriptedControlPlane {
         this.nodes = nodes;
         this.random = nodes.simulation.random("control plane " + nodes.names);
         this.splitsMax = splitsMax;
-        new ScriptedMaps(nodes, STALE_MAPS, Optional::empty).start();
+        new ScriptedMaps(nodes, STALE_MAPS, () -> staleMap).start();
         new ScriptedMaps(nodes, MAPS, this::map).start();
     }
 
@@ -67,10 +70,16 @@ public final class ScriptedControlPlane {
         return new SimulatedRouter(nodes.network, "router" + ++routers, List.of(MAPS), events);
     }
 
-    /// Starts a router whose map only the nodes' rejections correct.
+    /// Starts a router whose map only the nodes' rejections correct, and [#publishStaleMap].
     public SimulatedRouter staleRouter() {
         return new SimulatedRouter(
                 nodes.network, "router" + ++routers, List.of(STALE_MAPS), RoutingEvents.NONE);
+    }
+
+    /// Sends the stale routers the current map, if it is whole. No rejection leads a router away
+    /// from a partition that was merged.
+    public void publishStaleMap() {
+        staleMap = map();
     }
 
     private Optional<List<Partition>> map() {
@@ -150,6 +159,11 @@ public final class ScriptedControlPlane {
     /// The number of splits that were proposed.
     public int splits() {
         return splits;
+    }
+
+    /// Makes merges wait up to this long for each snapshot, as those of large partitions do.
+    public void delayMerges(Duration delayMax) {
+        mergeDelayMax = delayMax;
     }
 
     /// Starts merging two random adjacent partitions, if there are any.
@@ -263,6 +277,7 @@ public final class ScriptedControlPlane {
                         nodes,
                         leader.leadership().leader().orElseThrow().node().value(),
                         random,
+                        mergeDelayMax,
                         (right, request) -> admit(leader, right, request));
         return new MergeWork(source, steps, new CompositeMeterRegistry(), random);
     }

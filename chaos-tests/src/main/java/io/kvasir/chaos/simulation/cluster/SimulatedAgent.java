@@ -159,7 +159,11 @@ final class SimulatedAgent implements SimulatedNodes.Agent {
                         MoveSteps.NONE,
                         new MergeWork(
                                 new SimulatedSealedSource(
-                                        nodes, host.name, host.random(), (_, _) -> true),
+                                        nodes,
+                                        host.name,
+                                        host.random(),
+                                        SimulatedSealedSource.USUAL_DELAY_MAX,
+                                        (_, _) -> true),
                                 MergeSteps.NONE,
                                 new CompositeMeterRegistry(),
                                 host.random()),

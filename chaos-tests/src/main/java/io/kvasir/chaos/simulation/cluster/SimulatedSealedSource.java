@@ -14,22 +14,26 @@ import java.util.random.RandomGenerator;
 
 /// The sender of a neighbour's snapshots to a merge, in the place of a node's transfer service.
 final class SimulatedSealedSource implements SealedSource {
-    private static final long DELAY_NANOS_MAX = Duration.ofMillis(10).toNanos();
+    static final Duration USUAL_DELAY_MAX = Duration.ofMillis(10);
 
     private final SimulatedNodes nodes;
     private final SimulatedServer receiver;
     private final RandomGenerator random;
+    private final Duration delayMax;
     private final BiPredicate<Replica, Request> admits;
 
+    /// @param delayMax the longest wait for each snapshot
     /// @param admits a further check of the neighbour, before it is read or sealed
     SimulatedSealedSource(
             SimulatedNodes nodes,
             String receiver,
             RandomGenerator random,
+            Duration delayMax,
             BiPredicate<Replica, Request> admits) {
         this.nodes = nodes;
         this.receiver = nodes.cluster.server(receiver);
         this.random = random;
+        this.delayMax = delayMax;
         this.admits = admits;
     }
 
@@ -38,7 +42,8 @@ final class SimulatedSealedSource implements SealedSource {
             throws IOException {
         try {
             nodes.simulation.block(
-                    new CompletableFuture<>(), Duration.ofNanos(random.nextLong(DELAY_NANOS_MAX)));
+                    new CompletableFuture<>(),
+                    Duration.ofNanos(random.nextLong(delayMax.toNanos())));
             Replica right = nodes.reach(receiver, node, request.partition());
             if (!Seals.isSealed(right, request) && !prepare(right, request)) {
                 throw new IOException(node + " rejects the request");

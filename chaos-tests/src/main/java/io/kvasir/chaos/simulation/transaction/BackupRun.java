@@ -11,6 +11,7 @@ import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.chaos.simulation.cluster.Clocks;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.SimulatedBulkStorage;
 import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
@@ -19,12 +20,9 @@ import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
-import io.kvasir.jobs.LeaseLostException;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.backup.BackupContext;
 import io.kvasir.jobs.backup.BackupJob;
-import io.kvasir.jobs.backup.CaptureJobs;
-import io.kvasir.jobs.backup.IdleRecoveryJob;
 import io.kvasir.jobs.backup.LiveTable;
 import io.kvasir.jobs.backup.OnDemandBackups;
 import io.kvasir.jobs.backup.RangeRestore;
@@ -57,7 +55,7 @@ import io.kvasir.proto.v1.TableState;
 import io.kvasir.routing.Caller;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
-import java.io.IOException;
+import io.kvasir.testkit.simulation.Simulation;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,11 +102,11 @@ public final class BackupRun extends TransactionScenario {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Restored(RestorePoint point, Map<Bytes, List<Long>> items) {
+    private record Restored(RestorePoint point, Map<Bytes, Item> items) {
         void put(ByteString key, ByteString item) {
             items.put(
                     range(point.getTable()).start().concat(ItemCodec.fromWire(key)),
-                    TransactingClient.values(ItemCodec.fromBytes(item)));
+                    ItemCodec.fromBytes(item));
         }
     }
 
@@ -117,6 +115,7 @@ public final class BackupRun extends TransactionScenario {
     private final BackupContext context;
     private final BackupStore store;
     private final RestorePoints points;
+    private final BackupWorker worker;
     private final List<Backup> backups = new ArrayList<>();
     private final List<Restored> restores = new ArrayList<>();
     private final Map<Integer, Restored> filling = new TreeMap<>();
@@ -127,7 +126,7 @@ public final class BackupRun extends TransactionScenario {
 
     public BackupRun(Seed seed) {
         super(
-                seed,
+                new Clocks(new Simulation(seed)),
                 ROUTER_FAULTS,
                 TABLES.stream()
                         .flatMap(table ->
@@ -154,6 +153,7 @@ public final class BackupRun extends TransactionScenario {
                         Duration.ofMillis(500),
                         _ -> 1 + random.nextInt(PARTS_MAX));
         points = new RestorePoints(context);
+        worker = new BackupWorker(context, simulation, violations::add);
     }
 
     private static Table table(int keyspace) {
@@ -384,18 +384,8 @@ public final class BackupRun extends TransactionScenario {
     private void work() {
         for (Job job : context.jobs().due()) {
             JobHandler handler =
-                    switch (job.kind()) {
-                        case BackupJob.KIND -> new BackupJob(context);
-                        case RecoveryJob.KIND -> new RecoveryJob(context);
-                        case IdleRecoveryJob.KIND -> new IdleRecoveryJob(context);
-                        case RangeRestore.KIND -> new RangeRestore(context);
-                        case RESTORE -> this::superviseRestore;
-                        default -> new CaptureJobs(context);
-                    };
-            attempt(() ->
-                    context.jobs()
-                            .acquire(job)
-                            .ifPresent(lease -> lease.run(_ -> quietly(handler, lease))));
+                    job.kind().equals(RESTORE) ? this::superviseRestore : worker.handler(job);
+            attempt(() -> worker.run(job, handler));
         }
         pause(WORK_PAUSE_MS_MAX);
     }
@@ -434,19 +424,6 @@ public final class BackupRun extends TransactionScenario {
                 || ageMs < SimulatedTables.RETENTION.minus(UNARCHIVED_MAX).toMillis()) {
             violations.add("a restore failed after " + ageMs + " ms: " + error);
         }
-    }
-
-    /// Retries after injected failures without logging them, and reports all others.
-    private JobResult quietly(JobHandler handler, Lease lease)
-            throws IOException, InterruptedException {
-        try {
-            return handler.run(lease);
-        } catch (UncheckedIOException | RequestFailedException | LeaseLostException e) {
-            simulation.trace("a job is retried");
-        } catch (RuntimeException e) {
-            violations.add("job " + lease.job() + " threw " + e);
-        }
-        return JobResult.again(Duration.ZERO);
     }
 
     private void workUntil(String goal, BooleanSupplier isReached) {

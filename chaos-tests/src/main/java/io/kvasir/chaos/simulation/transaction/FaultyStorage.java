@@ -91,6 +91,10 @@ final class FaultyStorage implements SimulatedNodes.Front {
     /// Reads the admitted keys. Neither the item nor the lock of a throttled key is read.
     private void read(
             StorageService service, ReadRequest request, StreamObserver<ReadResponse> reply) {
+        if (!request.hasKeys()) {
+            service.read(request, reply);
+            return;
+        }
         KeysRead.Builder admitted = KeysRead.newBuilder();
         List<Integer> throttled = new ArrayList<>();
         for (ByteString key : request.getKeys().getKeysList()) {

@@ -20,18 +20,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The control plane's tables, as backups see them.
-final class SimulatedTables implements SourceTables {
-    static final Duration RETENTION = Duration.ofMinutes(10);
+public final class SimulatedTables implements SourceTables {
+    public static final Duration RETENTION = Duration.ofMinutes(10);
 
     private final Runnable delay;
     private final TreeMap<String, LiveTable> tables = new TreeMap<>();
 
     /// @param delay lets time pass in a worker's call, and may pause or kill the worker
-    SimulatedTables(Runnable delay) {
+    public SimulatedTables(Runnable delay) {
         this.delay = delay;
     }
 
-    void put(LiveTable table) {
+    public void put(LiveTable table) {
         tables.put(table.definition().getName(), table);
     }
 

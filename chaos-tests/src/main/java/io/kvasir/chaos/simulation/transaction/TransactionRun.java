@@ -1,24 +1,16 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import io.kvasir.chaos.simulation.cluster.Clocks;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
-import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.testkit.Seed;
-import io.kvasir.testkit.checker.Serializability;
 import io.kvasir.testkit.checker.Verdict;
-import io.kvasir.testkit.history.History;
-import io.kvasir.testkit.history.ListTransaction;
-import io.kvasir.testkit.history.ListTransaction.Ending;
-import io.kvasir.testkit.history.ListTransaction.Step;
+import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -31,10 +23,6 @@ public class TransactionRun extends TransactionScenario {
     private static final int OPERATIONS = 6;
     private static final int STEPS = 100;
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final Duration TOKENS_EXPIRED = Duration.ofMinutes(11);
-
-    /// Longer than a recovery, which may write a record again, and than a sweep.
-    private static final Duration QUIET = Duration.ofSeconds(15);
 
     /// Keys per partition. With few, most transactions conflict. With many, several transactions
     /// hold locks in one partition at once.
@@ -63,7 +51,7 @@ public class TransactionRun extends TransactionScenario {
             int keysPerPartition,
             int clients) {
         super(
-                seed,
+                new Clocks(new Simulation(seed)),
                 routerFaults,
                 IntStream.rangeClosed(1, PARTITIONS * keysPerPartition)
                         .mapToObj(TransactionRun::key)
@@ -123,79 +111,7 @@ public class TransactionRun extends TransactionScenario {
 
     @Override
     protected void check(Map<String, Verdict> verdicts) {
-        verdicts.put("transactions", verdict());
+        verdicts.put("transactions", new TransactionCheck(this).verdict());
         checkReplicas(verdicts);
-    }
-
-    /// The number of tokens that the sweeps leave after their retention.
-    long expiredTokens() {
-        simulation.runFor(QUIET);
-        clocks.skip(TOKENS_EXPIRED);
-        simulation.runFor(QUIET);
-        return tokens().count();
-    }
-
-    /// Whether every transaction was applied completely or not at all, in an order that explains
-    /// the reads, and left no locks or records.
-    private Verdict verdict() {
-        TreeMap<String, List<Long>> lists = new TreeMap<>();
-        Map<Bytes, StoredItem> items = storedItems(KeyRange.ALL);
-        for (Bytes key : keys) {
-            StoredItem item = items.get(key);
-            lists.put(
-                    TransactingClient.name(key),
-                    item == null ? List.of() : TransactingClient.values(attributes(item)));
-        }
-        for (ListTransaction transaction : history) {
-            if (!isAtomic(transaction, lists)) {
-                return new Verdict.Violated(
-                        "a transaction was applied partially, twice, or contrary to its outcome",
-                        List.of(transaction.toString(), lists.toString()));
-            }
-        }
-        if (!versions.inconsistent().isEmpty()) {
-            return new Verdict.Violated(
-                    "items of a transaction have several versions", versions.inconsistent());
-        }
-        long locks = locks();
-        long unfinished = unfinished();
-        long tokens = expiredTokens();
-        if (locks + unfinished + tokens > 0) {
-            return new Verdict.Violated(
-                    "left behind: %d locks, %d unfinished records, %d expired records"
-                            .formatted(locks, unfinished, tokens),
-                    List.of());
-        }
-        return new Serializability().check(History.ofTransactions(withFinalRead(lists)));
-    }
-
-    private List<ListTransaction> withFinalRead(Map<String, List<Long>> lists) {
-        List<ListTransaction> all = new ArrayList<>(history);
-        long last = all.stream().mapToLong(ListTransaction::invokedNanos).max().orElse(0);
-        List<Step> whole = new ArrayList<>();
-        lists.forEach((key, values) -> whole.add(new Step.ReadList(key, values)));
-        all.add(
-                new ListTransaction(
-                        Long.MAX_VALUE, -1, whole, last + 1, last + 2, Ending.COMMITTED));
-        return all;
-    }
-
-    /// Whether all or none of a transaction was applied, in line with its outcome, and nothing
-    /// twice.
-    private static boolean isAtomic(ListTransaction transaction, Map<String, List<Long>> lists) {
-        List<Step> appends =
-                transaction.steps().stream().filter(Step.Append.class::isInstance).toList();
-        long applied =
-                appends.stream()
-                        .mapToLong(step ->
-                                lists.getOrDefault(step.key(), List.of()).stream()
-                                        .filter(value -> value == transaction.id())
-                                        .count())
-                        .sum();
-        return switch (transaction.ending()) {
-            case COMMITTED -> applied == appends.size();
-            case ABORTED -> applied == 0;
-            case UNKNOWN -> applied == 0 || applied == appends.size();
-        };
     }
 }

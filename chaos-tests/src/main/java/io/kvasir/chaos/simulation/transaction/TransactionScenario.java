@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation.transaction;
 
 import io.grpc.MethodDescriptor;
+import io.kvasir.chaos.simulation.cluster.Clocks;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.SimulatedHost;
@@ -10,23 +11,19 @@ import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.partition.maintenance.Maintenance;
-import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.replica.Sweeps;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.routing.events.RoutingEvents;
-import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.history.ListTransaction;
-import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +34,7 @@ import java.util.stream.Stream;
 
 /// A scenario in which clients run transactions through routers. Partitions split and merge, nodes
 /// crash, clocks step, and a quarter of the runs start during an upgrade.
-abstract class TransactionScenario extends ClusterScenario {
+public abstract class TransactionScenario extends ClusterScenario {
     private static final int ROUTERS = 2;
     private static final int SPLITS_MAX = 16;
     private static final int SKEW_MS_MAX = 500;
@@ -45,6 +42,11 @@ abstract class TransactionScenario extends ClusterScenario {
     private static final Duration SWEEPS = Duration.ofSeconds(2);
     private static final Duration RESTART_MAX = Duration.ofSeconds(2);
     private static final Duration UPGRADE_MAX = Duration.ofSeconds(10);
+
+    private static final Duration TOKENS_EXPIRED = Duration.ofMinutes(11);
+
+    /// Longer than a recovery, which may write a record again, and than a sweep.
+    private static final Duration QUIET = Duration.ofSeconds(15);
 
     private static final Set<MethodDescriptor<?, ?>> PERIODIC =
             Set.of(ClusterGrpc.getWatchMapMethod(), StorageGrpc.getListLocksMethod());
@@ -54,7 +56,7 @@ abstract class TransactionScenario extends ClusterScenario {
     /// @param deaths the probability that a router dies before each message
     /// @param throttling the probability that a key of a read is throttled
     /// @param releaseDelayNanos how long the release of a commit's locks is delayed
-    record RouterFaults(
+    public record RouterFaults(
             SimulatedNetwork.Faults network,
             double deaths,
             double throttling,
@@ -67,42 +69,15 @@ abstract class TransactionScenario extends ClusterScenario {
     final List<Bytes> keys;
     final List<SimulatedRouter> routers = new ArrayList<>();
     final List<ListTransaction> history = new ArrayList<>();
-    final VersionHistory versions = new VersionHistory();
-    final Clocks clocks;
+    public final VersionHistory versions = new VersionHistory();
+    public final Clocks clocks;
     private final int keysPerPartition;
     private final List<TransactingClient> clients = new ArrayList<>();
     private long lastId;
 
-    /// The nodes' clocks, which can skip idle time.
-    static final class Clocks {
-        private final Simulation simulation;
-        private final Map<String, Integer> skewsMs = new HashMap<>();
-        private Duration skipped = Duration.ZERO;
-
-        Clocks(Simulation simulation) {
-            this.simulation = simulation;
-        }
-
-        Instant now() {
-            return simulation.clock().instant().plus(skipped);
-        }
-
-        /// Advances all clocks without running the events of that time.
-        void skip(Duration idle) {
-            skipped = skipped.plus(idle);
-        }
-
-        private ProposerClock of(String node) {
-            return new ProposerClock(
-                    () -> simulation.nanoTime() + skipped.toNanos(),
-                    () -> now().toEpochMilli() + skewsMs.getOrDefault(node, 0));
-        }
-    }
-
     /// @param keys ascending
-    TransactionScenario(
-            Seed seed, RouterFaults routerFaults, List<Bytes> keys, int keysPerPartition) {
-        Clocks clocks = new Clocks(new Simulation(seed));
+    protected TransactionScenario(
+            Clocks clocks, RouterFaults routerFaults, List<Bytes> keys, int keysPerPartition) {
         super(new SimulatedNodes(clocks.simulation, clocks::of), "transactions", SPLITS_MAX);
         this.clocks = clocks;
         this.network = nodes.network;
@@ -122,13 +97,17 @@ abstract class TransactionScenario extends ClusterScenario {
                 .add(weight.applyAsInt(1), nodes.cluster::isolate)
                 .add(
                         weight.applyAsInt(1),
-                        node -> clocks.skewsMs.put(node, random.nextInt(-SKEW_MS_MAX, SKEW_MS_MAX)))
+                        node -> clocks.skew(node, random.nextInt(-SKEW_MS_MAX, SKEW_MS_MAX)))
                 .add(4, _ -> nodes.heal());
     }
 
     @Override
     protected void start() {
-        boolean upgrades = random.nextInt(4) == 0;
+        start(/* upgrades= */ random.nextInt(4) == 0);
+    }
+
+    /// @param upgrades whether the run begins at an earlier cluster level
+    protected final void start(boolean upgrades) {
         nodes.setLevel(upgrades ? Level.TOMBSTONES : Level.OF_BUILD);
         for (int i = keysPerPartition; i < keys.size(); i += keysPerPartition) {
             Bytes start = keys.get(i);
@@ -143,15 +122,7 @@ abstract class TransactionScenario extends ClusterScenario {
         }
         simulation.scheduleNanos(
                 random.nextLong(UPGRADE_MAX.toNanos()), () -> nodes.setLevel(Level.OF_BUILD));
-        every(
-                SWEEPS,
-                () -> {
-                    controlPlane.abortMerges();
-                    nodes.sweep(Sweeps::sweepTokens);
-                    nodes.sweep(Sweeps::sweepStrays);
-                    nodes.sweep(Sweeps::sweepRetention);
-                    nodes.sweep(Sweeps::sweepChanges);
-                });
+        every(SWEEPS, this::sweep);
         if (upgrades || routerFaults.throttling() > 0 || routerFaults.releaseDelayNanos() > 0) {
             nodes.serveThrough(new FaultyStorage(this, nodes));
         }
@@ -164,6 +135,29 @@ abstract class TransactionScenario extends ClusterScenario {
                 beforeMessage(sender);
             }
         });
+    }
+
+    @Override
+    protected final long nodeNanos() {
+        return clocks.nanos();
+    }
+
+    private void sweep() {
+        controlPlane.abortMerges();
+        nodes.sweep(Sweeps::sweepTokens);
+        sweepLeftovers();
+    }
+
+    /// Deletes what splits have left behind, and the changes that nothing retains.
+    protected void sweepLeftovers() {
+        nodes.sweep(Sweeps::sweepStrays);
+        nodes.sweep(Sweeps::sweepRetention);
+        nodes.sweep(Sweeps::sweepChanges);
+    }
+
+    /// The attributes that a client's write sets, besides appending to the item's list.
+    protected Map<String, AttributeValue> attributesOf(Bytes key) {
+        return Map.of();
     }
 
     private SimulatedRouter newRouter() {
@@ -218,6 +212,14 @@ abstract class TransactionScenario extends ClusterScenario {
                 .count();
     }
 
+    /// The number of tokens that the sweeps leave after their retention.
+    long expiredTokens() {
+        simulation.runFor(QUIET);
+        clocks.skip(TOKENS_EXPIRED);
+        simulation.runFor(QUIET);
+        return tokens().count();
+    }
+
     final Stream<Map.Entry<Bytes, Bytes>> tokens() {
         return controlPlane.serving().stream()
                 .flatMap(leader -> records(leader, Maintenance.tokens()).entrySet().stream());
@@ -240,13 +242,13 @@ abstract class TransactionScenario extends ClusterScenario {
         return clients.getLast();
     }
 
-    final void startClients(int count, int operations) {
+    protected final void startClients(int count, int operations) {
         for (int i = 0; i < count; i++) {
             addClient(() -> any(routers), operations).next();
         }
     }
 
-    final boolean areClientsDone() {
+    protected final boolean areClientsDone() {
         return clients.stream().allMatch(TransactingClient::isDone);
     }
 
@@ -254,15 +256,15 @@ abstract class TransactionScenario extends ClusterScenario {
         return ++lastId;
     }
 
-    final RandomGenerator random() {
+    public final RandomGenerator random() {
         return random;
     }
 
-    final boolean chance(double probability) {
+    public final boolean chance(double probability) {
         return random.nextDouble() < probability;
     }
 
-    final <T> T any(List<T> all) {
+    public final <T> T any(List<T> all) {
         return all.get(random.nextInt(all.size()));
     }
 }

@@ -1,4 +1,4 @@
-package io.kvasir.chaos.simulation;
+package io.kvasir.chaos.simulation.feature;
 
 import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Limits;
@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// One search of a vector index in small slices. Its condition selects the items of one
-/// [IndexProber], whose states are known.
+/// One search of a vector index in small slices. Its condition selects the items of one [Prober],
+/// whose states are known.
 final class VectorProbe {
     static final VectorDefinition DEFINITION =
             new VectorDefinition("e", 3, DistanceFunction.EUCLIDEAN, List.of());

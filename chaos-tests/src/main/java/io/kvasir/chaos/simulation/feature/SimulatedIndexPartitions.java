@@ -1,4 +1,4 @@
-package io.kvasir.chaos.simulation;
+package io.kvasir.chaos.simulation.feature;
 
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -45,15 +46,19 @@ final class SimulatedIndexPartitions implements IndexPartitions {
     private final RandomGenerator random;
     private final BooleanSupplier rough;
     private final Function<Bytes, Pace> paces;
+    private final Consumer<FeedStep> observer;
     private List<Partition> known = List.of();
 
     /// @param rough whether network faults are still enabled
     /// @param paces the current pace of the partition that holds a key
+    /// @param observer receives each step that is sent
     SimulatedIndexPartitions(
             SimulatedNodes nodes,
             String sender,
             BooleanSupplier rough,
-            Function<Bytes, Pace> paces) {
+            Function<Bytes, Pace> paces,
+            Consumer<FeedStep> observer) {
+        this.observer = observer;
         this.nodes = nodes;
         this.paces = paces;
         this.rough = rough;
@@ -93,6 +98,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
 
     @Override
     public CompletableFuture<StepResult> send(Partition partition, FeedStep step) {
+        observer.accept(step);
         FeedRequest request =
                 step.toWire()
                         .setPartition(

@@ -1,4 +1,4 @@
-package io.kvasir.chaos.simulation;
+package io.kvasir.chaos.simulation.feature;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.replica.Replica;
+import io.kvasir.node.service.StorageService;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Change;
 import io.kvasir.proto.internal.v1.ChangeKind;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// change produced.
 final class ShardReader {
     static final int STREAM = 1;
-    private static final Duration PAUSE_MAX = Duration.ofMillis(100);
+    private static final Duration PAUSE_MAX = Duration.ofMillis(300);
     private static final int LIMIT_MAX = 20;
 
     private final SimulatedNodes nodes;
@@ -46,7 +47,6 @@ final class ShardReader {
 
     private final SequencedMap<Bytes, ByteString> items = new TreeMap<>();
     private final List<String> wrong = new ArrayList<>();
-    private int read;
 
     /// @param serving the replicas that consider themselves leaders of serving partitions
     ShardReader(
@@ -76,10 +76,6 @@ final class ShardReader {
 
     List<String> wrong() {
         return wrong;
-    }
-
-    int read() {
-        return read;
     }
 
     private void round() {
@@ -170,16 +166,44 @@ final class ShardReader {
                         .setFrom(from)
                         .setLimit(1 + random.nextInt(LIMIT_MAX))
                         .build();
-        return nodes.service(node)
-                .map(service ->
-                        SimulatedNodes.<ReadChangesRequest, ReadChangesResponse>invoke(
-                                        service::readChanges, request)
-                                .getNow(null))
-                .orElse(null);
+        StorageService service = nodes.service(node).orElse(null);
+        ReadChangesResponse response = service == null ? null : send(service, request);
+        // One TTL sweep gives the same version to more changes than a page may hold.
+        while (service != null && response != null && endsInItsFirstVersion(response)) {
+            List<Change> earlier = response.getChangesList();
+            Change last = earlier.getLast();
+            response =
+                    send(
+                            service,
+                            request.toBuilder()
+                                    .setFrom(last.getVersion())
+                                    .setAfterKey(last.getKey())
+                                    .build());
+            if (response != null) {
+                response =
+                        response.toBuilder()
+                                .clearChanges()
+                                .addAllChanges(earlier)
+                                .addAllChanges(response.getChangesList())
+                                .build();
+            }
+        }
+        return response;
+    }
+
+    private static boolean endsInItsFirstVersion(ReadChangesResponse page) {
+        return page.getMore()
+                && page.getChanges(0).getVersion() == page.getChangesList().getLast().getVersion();
+    }
+
+    private static @Nullable ReadChangesResponse send(
+            StorageService service, ReadChangesRequest request) {
+        return SimulatedNodes.<ReadChangesRequest, ReadChangesResponse>invoke(
+                        service::readChanges, request)
+                .getNow(null);
     }
 
     private void take(Change change) {
-        read++;
         Bytes key = ItemCodec.fromWire(change.getKey());
         @Nullable ByteString before = items.get(key);
         @Nullable ByteString reported = change.hasOldImage() ? change.getOldImage() : null;

@@ -1,0 +1,384 @@
+package io.kvasir.chaos.simulation.feature;
+
+import io.kvasir.chaos.simulation.cluster.FaultPlan;
+import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
+import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
+import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
+import io.kvasir.chaos.simulation.transaction.TransactionCheck;
+import io.kvasir.chaos.simulation.transaction.TransactionScenario;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.index.VectorEntry;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.node.replica.Sweeps;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import io.kvasir.testkit.Seed;
+import io.kvasir.testkit.checker.Verdict;
+import io.kvasir.testkit.simulation.Simulation;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The simulation of tables with any combination of features, while their partitions split and
+/// merge. Features share the change log, the versions and the code of splits and merges, so some
+/// faults show only in a combination, such as an index on a table whose stream retains its changes.
+///
+/// The seed chooses a [Mix]. Each feature of each table adds a [Workload]. A run has several
+/// rounds:
+///
+/// 1. Clients write and read, faults are injected, and tables get further features.
+/// 2. The faults are healed and writes stop. Transactions end, and items with a TTL expire.
+/// 3. The cluster rests, and then indexes, streams, counts and restores must match the items.
+///
+/// Checking after every round matters: a later write of an item would repair its lost index entry.
+public class FeatureRun extends TransactionScenario {
+    private static final int ROUNDS = 3;
+    private static final int STEPS = 10;
+    private static final int STEP_MS_MAX = 900;
+    private static final int FIRST_SPLITS_MAX = 4;
+    private static final int LISTS_PER_TABLE = 6;
+    private static final int CLIENTS = 3;
+    private static final int OPERATIONS = 4;
+    private static final int PROBERS = 3;
+    private static final int RARE_SWEEPS_ONE_IN = 8;
+    private static final int IDLE_HOURS_MAX = 3;
+
+    /// The cluster time is off by up to 2^n ms, for a random n up to this.
+    private static final int TIME_ERROR_BITS_MAX = 17;
+
+    private static final Duration MACHINE_ERROR = Duration.ofDays(1);
+    private static final Duration SLOW_MERGE = Duration.ofMillis(1200);
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration SWEEPS = Duration.ofSeconds(1);
+
+    /// Longer than any network delay.
+    static final Duration REST = Duration.ofSeconds(15);
+
+    final Mix mix;
+    final List<SimulatedTable> tables;
+    final ClusterClocks clusterClocks;
+    final Findings findings = new Findings();
+    final Feeds feeds = new Feeds(this);
+    private final List<Workload> workloads = new ArrayList<>();
+    private final Deque<Runnable> alterations = new ArrayDeque<>();
+
+    /// @param required the features that every table must have
+    public static FeatureRun of(Seed seed, Feature... required) {
+        return new FeatureRun(seed, Mix.random(seed, Set.of(required)));
+    }
+
+    FeatureRun(Seed seed, Mix mix) {
+        this(new ClusterClocks(new Simulation(seed)), mix);
+    }
+
+    FeatureRun(ClusterClocks clocks, Mix mix) {
+        RandomGenerator random = clocks.simulation.random("tables");
+        List<SimulatedTable> tables = new ArrayList<>();
+        for (Set<Feature> features : mix.tables()) {
+            tables.add(new SimulatedTable(tables.size(), features, random));
+        }
+        super(clocks, routerFaults(mix), lists(tables), /* keysPerPartition= */ Integer.MAX_VALUE);
+        this.mix = mix;
+        this.tables = tables;
+        this.clusterClocks = clocks;
+    }
+
+    private static RouterFaults routerFaults(Mix mix) {
+        return new RouterFaults(
+                mix.has(Fault.LOST_MESSAGES)
+                        ? new SimulatedNetwork.Faults(0.02, 0.005)
+                        : SimulatedNetwork.Faults.NONE,
+                mix.has(Fault.DYING_ROUTERS) ? 0.02 : 0,
+                mix.has(Fault.THROTTLING) ? 0.2 : 0,
+                mix.has(Fault.THROTTLING) ? SWEEPS.toNanos() : 0);
+    }
+
+    /// The keys of the items that transactions append to.
+    private static List<Bytes> lists(List<SimulatedTable> tables) {
+        return tables.stream()
+                .filter(table -> table.has(Feature.TRANSACTIONS))
+                .flatMap(table ->
+                        IntStream.range(0, LISTS_PER_TABLE).mapToObj(i -> table.key("list" + i)))
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    protected FaultPlan faults() {
+        return new FaultPlan(nodes.names, ROUNDS, STEPS)
+                .add(4, _ -> controlPlane.split(splitKey()))
+                .add(5, _ -> controlPlane.merge())
+                .add(2, _ -> Optional.ofNullable(alterations.poll()).ifPresent(Runnable::run))
+                .add(1, _ -> controlPlane.publishStaleMap())
+                .add(weight(Fault.CRASHES, 2), this::crashOrRestart)
+                .add(weight(Fault.ISOLATION, 1), nodes.cluster::isolate)
+                .add(weight(Fault.CRASHES, 1) + weight(Fault.ISOLATION, 2), _ -> nodes.heal())
+                .add(weight(Fault.ELECTIONS, 3), this::elect)
+                .add(weight(Fault.WRONG_MACHINE_CLOCK, 1), this::stepMachineClock)
+                .add(weight(Fault.WRONG_CLUSTER_TIME, 3), this::stepClusterTime);
+    }
+
+    private int weight(Fault fault, int weight) {
+        return mix.has(fault) ? weight : 0;
+    }
+
+    /// Usually the key of a stored item or index entry, and otherwise a table's key that need not
+    /// have an item.
+    private Bytes splitKey() {
+        List<Bytes> stored = List.copyOf(storedItems(KeyRange.ALL).keySet());
+        return stored.isEmpty() || chance(0.4)
+                ? any(tables).key("split" + random.nextInt(1000))
+                : any(stored);
+    }
+
+    /// If both of a node's clocks were ahead, it would be right to let items expire early.
+    private void stepMachineClock(String node) {
+        boolean isAhead = !mix.has(Fault.WRONG_CLUSTER_TIME) && chance(0.7);
+        clusterClocks.setMachineError(node, isAhead ? MACHINE_ERROR : MACHINE_ERROR.negated());
+    }
+
+    private void stepClusterTime(String node) {
+        int errorMs = random.nextInt(1 << random.nextInt(8, TIME_ERROR_BITS_MAX + 1));
+        int aheadMs = chance(0.75) ? errorMs : -errorMs;
+        (chance(0.7) ? List.of(node) : nodes.names).forEach(each -> clocks.skew(each, aheadMs));
+    }
+
+    @Override
+    protected void start() {
+        nodes.observeWrites(this::observe);
+        if (mix.has(Fault.COLD_DISKS)) {
+            nodes.haveColdDisks();
+        }
+        if (mix.has(Fault.SLOW_MERGES)) {
+            controlPlane.delayMerges(SLOW_MERGE);
+        }
+        start(/* upgrades= */ false);
+        tables.forEach(this::addWorkloads);
+        tables.forEach(table -> awaitRules(table.keyspace, table.rules()));
+        every(TICK, this::assignRules);
+        every(TICK, feeds::tick);
+        every(SWEEPS, () -> nodes.sweep(Sweeps::sweepExpired));
+        every(SWEEPS, () -> nodes.sweep(Sweeps::sweepCounts));
+        for (int left = random.nextInt(FIRST_SPLITS_MAX + 1); left > 0; left--) {
+            controlPlane.split(splitKey());
+            simulation.runFor(TICK);
+            awaitAllKeysServed();
+        }
+        workloads.forEach(Workload::start);
+    }
+
+    private void addWorkloads(SimulatedTable table) {
+        workloads.add(new ItemWorkload(this, table));
+        if (table.has(Feature.GLOBAL_INDEXES)) {
+            workloads.add(new GlobalIndexWorkload(this, table));
+        }
+        if (table.has(Feature.LOCAL_INDEX)) {
+            workloads.add(new LocalIndexWorkload(this, table));
+        }
+        if (table.has(Feature.GLOBAL_INDEXES) || table.has(Feature.LOCAL_INDEX)) {
+            for (int i = random.nextInt(PROBERS + 1); i > 0; i--) {
+                workloads.add(new Prober(this, table, i));
+            }
+        }
+        if (table.has(Feature.STREAM)) {
+            workloads.add(new StreamWorkload(this, table));
+        }
+        if (table.has(Feature.TTL)) {
+            workloads.add(new TtlWorkload(this, table));
+        }
+        if (table.has(Feature.PAGES)) {
+            workloads.add(new PageWorkload(this, table));
+        }
+        if (table.has(Feature.RECOVERY)) {
+            workloads.add(new RecoveryWorkload(this, table));
+        }
+    }
+
+    /// Changes a table either before its first write, or at a random moment under faults.
+    void nowOrLater(Runnable alteration) {
+        if (chance(0.6)) {
+            alteration.run();
+        } else {
+            alterations.add(alteration);
+        }
+    }
+
+    /// Lets a client act after random pauses, while faults are injected.
+    void whileFaulty(Duration pauseMax, Runnable action) {
+        repeat(
+                pauseMax,
+                () -> true,
+                () -> {
+                    if (isFaulty()) {
+                        action.run();
+                    }
+                });
+    }
+
+    private void observe(Mutation mutation) {
+        feeds.observe(mutation);
+        Bytes key =
+                switch (mutation) {
+                    case Mutation.Put put -> put.key();
+                    case Mutation.Delete delete -> delete.key();
+                    case Mutation.DeleteRange range -> range.start();
+                };
+        if (Space.ITEM.holds(key)
+                && tables.stream().anyMatch(table -> table.range.contains(Space.inner(key)))) {
+            versions.record(mutation);
+        }
+    }
+
+    @Override
+    protected Map<String, AttributeValue> attributesOf(Bytes key) {
+        return SimulatedTable.indexKeys(random);
+    }
+
+    @Override
+    protected void sweepLeftovers() {
+        if (!isFaulty() || !mix.has(Fault.RARE_SWEEPS) || random.nextInt(RARE_SWEEPS_ONE_IN) == 0) {
+            super.sweepLeftovers();
+        }
+    }
+
+    /// Partitions receive new rules one by one.
+    private void assignRules() {
+        for (Replica leader : controlPlane.serving()) {
+            for (SimulatedTable table : tables) {
+                if (leader.state().overlaps(table.keyspace)
+                        && rules(leader, table).isEmpty()
+                        && chance(0.3)) {
+                    ScriptedControlPlane.proposeRules(leader, table.keyspace, table.rules());
+                }
+            }
+        }
+    }
+
+    /// A partition's rules of a table, unless they are outdated.
+    private static Optional<TableRules> rules(Replica leader, SimulatedTable table) {
+        return leader.state()
+                .tables()
+                .rules(table.keyspace)
+                .filter(known -> known.version() == table.rules().version());
+    }
+
+    /// Whether leaders cover all keys, have the table's rules, and have finished all backfills.
+    boolean isSettled(SimulatedTable table) {
+        return controlPlane.isWhole()
+                && controlPlane.serving().stream()
+                        .filter(leader -> leader.state().overlaps(table.keyspace))
+                        .allMatch(leader ->
+                                rules(leader, table).filter(TableRules::isSettled).isPresent());
+    }
+
+    @Override
+    protected void startRound(int round) {
+        super.startRound(round);
+        while (round == ROUNDS - 1 && !alterations.isEmpty()) {
+            alterations.remove().run();
+        }
+        workloads.forEach(Workload::startRound);
+    }
+
+    @Override
+    protected void afterFault(int step) {
+        if (mix.has(Feature.TRANSACTIONS) && areClientsDone()) {
+            startClients(CLIENTS, OPERATIONS);
+        }
+        pause(STEP_MS_MAX);
+        workloads.forEach(Workload::afterFault);
+    }
+
+    @Override
+    protected void heal() {
+        super.heal();
+        for (String node : nodes.names) {
+            clocks.skew(node, 0);
+            clusterClocks.setMachineError(node, Duration.ZERO);
+        }
+    }
+
+    @Override
+    protected void settle() {
+        super.settle();
+        simulation.runFor(TIMEOUT);
+        if (mix.has(Feature.TTL)) {
+            clocks.skip(TtlWorkload.ALL_DELETED);
+        }
+        awaitRest(() -> tables.stream().allMatch(this::isSettled), "a table's rules do not settle");
+        controlPlane.publishStaleMap();
+        simulation.runFor(REST);
+        awaitAllKeysServed();
+        workloads.forEach(Workload::checkAtRest);
+        if (mix.has(Fault.IDLE_HOURS) && chance(0.5)) {
+            clocks.skip(Duration.ofHours(1 + random.nextInt(IDLE_HOURS_MAX)));
+        }
+    }
+
+    /// Like `await`, for a condition that is too costly to evaluate after every event.
+    void awaitRest(BooleanSupplier condition, String otherwise) {
+        if (!becomesTrue(condition)) {
+            throw new AssertionError(otherwise + " with " + mix);
+        }
+    }
+
+    /// Polls a condition for as long as a healed cluster may need.
+    boolean becomesTrue(BooleanSupplier condition) {
+        long until = simulation.nanoTime() + SimulatedNodes.SOON.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (simulation.nanoTime() > until) {
+                return false;
+            }
+            simulation.runFor(SWEEPS);
+        }
+        return true;
+    }
+
+    @Override
+    protected void check(Map<String, Verdict> verdicts) {
+        workloads.forEach(Workload::checkHistory);
+        verdicts.putAll(findings.verdicts());
+        if (mix.has(Feature.TRANSACTIONS)) {
+            verdicts.put("transactions", new TransactionCheck(this).verdict());
+        }
+        checkReplicas(verdicts);
+        verdicts.replaceAll((_, verdict) ->
+                verdict instanceof Verdict.Violated(String reason, List<String> part)
+                        ? new Verdict.Violated(
+                                reason,
+                                Stream.concat(Stream.of(mix.toString()), part.stream()).toList())
+                        : verdict);
+    }
+
+    /// The items that the leaders store in a range, or the entries of a global index.
+    SequencedMap<Bytes, Item> items(KeyRange range) {
+        TreeMap<Bytes, Item> items = new TreeMap<>();
+        storedItems(range)
+                .forEach((key, item) ->
+                        items.put(
+                                key,
+                                VectorEntry.is(item.attributes())
+                                        ? VectorProbe.item(new VectorEntry(item.attributes()))
+                                        : attributes(item)));
+        return items;
+    }
+
+    long nowMs() {
+        return clocks.now().toEpochMilli();
+    }
+}

@@ -1,0 +1,40 @@
+package io.kvasir.chaos.simulation.feature;
+
+import io.kvasir.testkit.checker.Verdict;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+
+/// The verdicts of a run's checkers, added up over its tables and rounds.
+final class Findings {
+    private final SequencedMap<String, Verdict> verdicts = new LinkedHashMap<>();
+
+    /// Keeps a checker's first verdict that does not hold.
+    void add(String checker, Verdict verdict) {
+        verdicts.merge(checker, verdict, Findings::sum);
+    }
+
+    /// Records one check.
+    ///
+    /// @param differences empty if it passed
+    void add(String checker, String violation, List<String> differences) {
+        add(
+                checker,
+                differences.isEmpty()
+                        ? new Verdict.Holds(1)
+                        : new Verdict.Violated(violation, differences));
+    }
+
+    private static Verdict sum(Verdict first, Verdict next) {
+        if (first instanceof Verdict.Holds(long before)) {
+            return next instanceof Verdict.Holds(long more)
+                    ? new Verdict.Holds(before + more)
+                    : next;
+        }
+        return first;
+    }
+
+    SequencedMap<String, Verdict> verdicts() {
+        return verdicts;
+    }
+}

@@ -1,0 +1,18 @@
+package io.kvasir.chaos.simulation.feature;
+
+/// The clients and checkers of one feature of one table. They report to the run's [Findings].
+interface Workload {
+    /// Starts the clients, which write only while faults are injected.
+    default void start() {}
+
+    default void startRound() {}
+
+    /// Runs between two faults. May run the simulation.
+    default void afterFault() {}
+
+    /// Checks the healed cluster, once nothing is written or in flight. May run the simulation.
+    default void checkAtRest() {}
+
+    /// Checks the whole history, after the last round.
+    default void checkHistory() {}
+}

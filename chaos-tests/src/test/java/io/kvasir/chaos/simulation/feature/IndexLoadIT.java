@@ -1,0 +1,104 @@
+package io.kvasir.chaos.simulation.feature;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
+import io.kvasir.chaos.simulation.feature.SimulatedIndexPartitions.Pace;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.table.Index;
+import io.kvasir.node.replica.Replica;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/// A global index whose partitions are slow or silent, or whose backfill competes with writes.
+class IndexLoadIT {
+    private static final int KEYS = 40;
+
+    /// Keeps the changes from fitting into one turn of a feed.
+    private static final int PADDING_CHARS = 100_000;
+
+    private static final Duration PAUSE_MAX = Duration.ofMillis(40);
+    private static final Duration STEADY = Duration.ofMillis(2);
+
+    private final QuietTable run = new QuietTable();
+    private final Index index = run.table.fullIndex;
+    private final Bytes middle = GlobalKey.itemCollection(index.keyspace(), Bytes.utf8("group1"));
+    private final Predicate<Bytes> second = key -> key.compareTo(middle) >= 0;
+    private boolean isWriting = true;
+
+    @Test
+    void unresponsiveIndexPartitionDoesNotBlockOthers() {
+        writeWhileSecondPartitionIs(Pace.SILENT, FeatureRun.REST);
+        run.runFor(Duration.ofSeconds(2));
+
+        assertThat(differences(second.negate())).isEmpty();
+        assertThat(differences(second)).isNotEmpty();
+
+        run.feeds.setPaces(_ -> Pace.USUAL);
+        run.runFor(FeatureRun.REST);
+        assertThat(differences(_ -> true)).isEmpty();
+    }
+
+    @Test
+    void slowIndexAppliesBackpressureToWrites() {
+        writeWhileSecondPartitionIs(Pace.SLOW, Duration.ofMinutes(1));
+
+        assertThat(run.throttled)
+                .isNotEmpty()
+                .allSatisfy(
+                        message -> assertThat(message).contains("index2", "s behind its table"));
+        assertThat(run.nowMs() - run.feeds.behindSinceMs().orElse(run.nowMs())).isLessThan(20_000);
+        run.runFor(Duration.ofSeconds(30));
+        assertThat(differences(_ -> true)).isEmpty();
+    }
+
+    private void writeWhileSecondPartitionIs(Pace pace, Duration time) {
+        run.add(index);
+        run.controlPlane().split(middle);
+        run.runFor(Duration.ofSeconds(1));
+        run.feeds.setPaces(key -> second.test(key) ? pace : Pace.USUAL);
+        run.repeat(
+                PAUSE_MAX,
+                () -> isWriting,
+                () -> run.write(run.random().nextInt(KEYS), PADDING_CHARS));
+        run.runFor(time);
+        isWriting = false;
+    }
+
+    private List<String> differences(Predicate<Bytes> selected) {
+        return GlobalIndexWorkload.differences(run, run.table, index, selected);
+    }
+
+    /// Without pauses the backfill takes less than twice as long. Its smallest share is a quarter.
+    @Test
+    void backfillYieldsToSlowWritersWithoutStarving() {
+        Duration alone = backfill(false);
+        Duration beside = backfill(true);
+
+        assertThat(beside).isBetween(alone.multipliedBy(2), alone.multipliedBy(10));
+    }
+
+    /// @param written whether the table receives writes, and its nodes report them as slow
+    private static Duration backfill(boolean written) {
+        QuietTable run = new QuietTable();
+        for (int i = 0; i < 4_000; i++) {
+            run.write(i, 0);
+            run.runFor(STEADY);
+        }
+        run.runFor(Duration.ofSeconds(1));
+        if (written) {
+            long slow = Duration.ofMillis(20).toNanos();
+            run.every(STEADY, () -> run.write(run.random().nextInt(KEYS), 0));
+            run.every(STEADY, () -> run.nodes().onEachNode(node -> node.pacer().observe(slow)));
+        }
+        run.table.add(run.table.fullIndex);
+        Replica leader = run.controlPlane().serving().getFirst();
+        ScriptedControlPlane.proposeRules(leader, run.table.keyspace, run.table.rules());
+        long start = run.simulation().nanoTime();
+        run.await(() -> run.isSettled(run.table), "the index is not backfilled");
+        return Duration.ofNanos(run.simulation().nanoTime() - start);
+    }
+}
