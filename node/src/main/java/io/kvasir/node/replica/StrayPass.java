@@ -56,6 +56,8 @@ final class StrayPass {
         this.sliceBytes = sliceBytes;
         StrayEntries.ofForeignTables(state.range())
                 .forEach(range -> places.add(new Place(range, Optional.empty())));
+        StrayEntries.ofForeignCollections(state.range())
+                .forEach(range -> places.add(new Place(range, Optional.empty())));
         StrayEntries.BY_TIME.forEach(this::addDroppedTables);
         for (KeyRange range : StrayEntries.ofSharedTables(state.range())) {
             Bytes last = StoreKeys.last(replica.store(), range).orElse(range.start());

@@ -18,6 +18,7 @@ import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.maintenance.StrayEntries;
@@ -61,6 +62,8 @@ class SplitLeftoversTest {
     private static final KeyspaceId RIGHT = new KeyspaceId(0xFFFFFFFF);
     private static final PartitionId PARENT = new PartitionId(3);
     private static final PartitionId CHILD = new PartitionId(7);
+    private static final Bytes COLLECTION = GlobalKey.itemCollection(RIGHT, Bytes.utf8("artist"));
+    private static final Bytes CUT = COLLECTION.concat(Bytes.utf8("m"));
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final int RECORDS = 256;
     private static final int RECORD_BYTES = 20_000;
@@ -231,6 +234,43 @@ class SplitLeftoversTest {
         assertHoldsOnlyItsHalf(child);
         assertThat(quota.trims()).isZero();
         assertThat(quota.bytes()).isBetween(LOG_BYTES * 29 / 10, LOG_BYTES * 31 / 10);
+    }
+
+    @Test
+    void deletesPointersOfTheCollectionThatAnEarlierSplitCut() {
+        Bytes pointer = splitTwiceLeavingAPointer();
+
+        clean(parent, reclaimer);
+
+        assertThat(parent.get(pointer)).isNull();
+    }
+
+    @Test
+    void mergeKeepsNoPointerThatAnEarlierReleaseLeftInACleanStore() {
+        Bytes pointer = splitTwiceLeavingAPointer();
+        parent.store().write(List.of(StrayEntries.cleaned(parent.state().descriptor())));
+        KeyRange neighbour = new KeyRange(parent.state().range().end(), CUT);
+
+        apply(Merges.begin(machine.state(), machine.state().epoch(), CHILD, neighbour, 1));
+
+        assertThat(parent.get(pointer)).isNull();
+    }
+
+    /// The first split cuts an item collection, and the second takes the rest of it away.
+    private Bytes splitTwiceLeavingAPointer() {
+        Mutation.Put pointer =
+                LocalIndexPointers.put(
+                        COLLECTION.concat(Bytes.ofHex("01410001")).concat(Bytes.utf8("a")));
+        apply(List.of(pointer));
+        long child = 100;
+        for (Bytes at : List.of(CUT, Bytes.ofHex("7fffffff"))) {
+            PartitionId id = new PartitionId(child++);
+            PartitionState state = machine.state();
+            apply(Splits.split(state, state.epoch(), at, id, MemoryReplica.PEERS));
+            machine.endSplit(machine.state().splits().get(id));
+        }
+        assertThat(parent.get(pointer.key())).isNotNull();
+        return pointer.key();
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The records that a split or a merge leaves behind because they do not sort in item order: change
 /// records, expiry index entries, and local index pointers of item collections that were cut. Those
@@ -57,6 +58,23 @@ public final class StrayEntries {
         return BY_TIME.stream()
                 .flatMap(space -> KeyRanges.foreignTables(owned).stream().map(space::range))
                 .toList();
+    }
+
+    /// Returns the store key ranges of the pointers of all item collections that have no key in a
+    /// range. A split or an abandoned merge leaves those of the collection that its far end cuts.
+    public static List<KeyRange> ofForeignCollections(KeyRange owned) {
+        return KeyRanges.beyond(ItemCollections.around(owned)).stream()
+                .map(Space.LOCAL_INDEX::range)
+                .toList();
+    }
+
+    /// Returns the store key range of the pointers of the item collection that a right neighbour's
+    /// end cuts, unless the partition to its left has a part of that collection too.
+    public static Optional<KeyRange> ofFarCollection(KeyRange neighbour) {
+        return Optional.ofNullable(neighbour.end())
+                .map(ItemCollections::cutBy)
+                .filter(cut -> !cut.equals(ItemCollections.cutBy(neighbour.start())))
+                .map(cut -> KeyRange.ofPrefix(Space.LOCAL_INDEX.key(cut)));
     }
 
     /// Returns the store key ranges in which strays and valid records are interleaved.

@@ -85,6 +85,8 @@ public final class Merges {
         for (KeyRange place : RangeData.places(range, kind -> !resumes || !kind.isCopiedAhead())) {
             mutations.add(RangeData.deletion(place));
         }
+        // Releases up to 0.5.0 mark a store as clean although it still has these.
+        StrayEntries.ofFarCollection(range).map(RangeData::deletion).ifPresent(mutations::add);
         mutations.addAll(StrayEntries.left(state.tables()));
         mutations.add(new Receiving(right, range, attempt, 0, 0).mutation());
         return mutations;
