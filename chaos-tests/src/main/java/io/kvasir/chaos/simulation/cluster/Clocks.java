@@ -11,6 +11,8 @@ import java.util.Map;
 public class Clocks {
     public final Simulation simulation;
     private final Map<String, Integer> skewsMs = new HashMap<>();
+    private long aheadMsMax;
+    private long behindMsMax;
     private Duration skipped = Duration.ZERO;
 
     public Clocks(Simulation simulation) {
@@ -30,6 +32,18 @@ public class Clocks {
     /// Sets how far a node's time is ahead of the true time.
     public void skew(String node, int aheadMs) {
         skewsMs.put(node, aheadMs);
+        aheadMsMax = Math.max(aheadMsMax, aheadMs);
+        behindMsMax = Math.max(behindMsMax, -aheadMs);
+    }
+
+    /// The most that any node's time has been behind.
+    public final long behindMsMax() {
+        return behindMsMax;
+    }
+
+    /// The most by which the versions of two partitions can have been apart.
+    public final long spreadMsMax() {
+        return aheadMsMax + behindMsMax;
     }
 
     public ProposerClock of(String node) {

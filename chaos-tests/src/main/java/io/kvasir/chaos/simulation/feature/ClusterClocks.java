@@ -12,7 +12,6 @@ import java.util.TreeMap;
 class ClusterClocks extends Clocks {
     private final Map<String, ClusterClock> clocks = new TreeMap<>();
     private final Map<String, Duration> machineErrors = new TreeMap<>();
-    private long behindMsMax;
 
     ClusterClocks(Simulation simulation) {
         super(simulation);
@@ -27,18 +26,12 @@ class ClusterClocks extends Clocks {
     @Override
     public void skew(String node, int aheadMs) {
         super.skew(node, aheadMs);
-        behindMsMax = Math.max(behindMsMax, -aheadMs);
         report(node);
     }
 
     /// Sets how far the clock of a node's machine is ahead.
     void setMachineError(String node, Duration ahead) {
         machineErrors.put(node, ahead);
-    }
-
-    /// The most that any node's cluster time has been behind so far.
-    long behindMsMax() {
-        return behindMsMax;
     }
 
     private long machineMillis(String node) {

@@ -71,7 +71,7 @@ public class FeatureRun extends TransactionScenario {
 
     final Mix mix;
     final List<SimulatedTable> tables;
-    final ClusterClocks clusterClocks;
+    private final ClusterClocks clusterClocks;
     final Findings findings = new Findings();
     final Feeds feeds = new Feeds(this);
     private final List<Workload> workloads = new ArrayList<>();

@@ -138,7 +138,7 @@ final class Feeds {
         if (known == null) {
             return;
         }
-        long oldMs = known.sinceMs - run.clusterClocks.behindMsMax() - FeatureRun.REST.toMillis();
+        long oldMs = known.sinceMs - run.clocks.behindMsMax() - FeatureRun.REST.toMillis();
         List<String> replayed = new ArrayList<>();
         for (Bytes entry : step.keys()) {
             Bytes item = IndexKeys.itemKey(known.index, known.table, entry);

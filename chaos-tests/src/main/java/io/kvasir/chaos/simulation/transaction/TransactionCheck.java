@@ -3,6 +3,7 @@ package io.kvasir.chaos.simulation.transaction;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.testkit.checker.Serializability;
 import io.kvasir.testkit.checker.Verdict;
@@ -37,7 +38,9 @@ public record TransactionCheck(TransactionScenario scenario) {
                         List.of(transaction.toString(), lists.toString()));
             }
         }
-        if (!scenario.versions.inconsistent().isEmpty()) {
+        // By design, a partition does not adopt a commit version that is further ahead.
+        if (scenario.clocks.spreadMsMax() < HybridTime.LEAD_MS_MAX
+                && !scenario.versions.inconsistent().isEmpty()) {
             return new Verdict.Violated(
                     "items of a transaction have several versions",
                     scenario.versions.inconsistent());

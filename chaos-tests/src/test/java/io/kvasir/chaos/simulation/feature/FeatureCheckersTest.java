@@ -38,6 +38,7 @@ class FeatureCheckersTest {
                             String name = "early" + i;
                             Item item = SimulatedTable.item(name, random);
                             submit(plainWrite(tables.getFirst().key(name), put(item)), _ -> {});
+                            pause(20);
                         }
                         simulation.runFor(TIMEOUT);
                         super.start();

@@ -72,26 +72,27 @@ class IndexLoadIT {
         return GlobalIndexWorkload.differences(run, run.table, index, selected);
     }
 
-    /// Without pauses the backfill takes less than twice as long. Its smallest share is a quarter.
+    /// The backfill's smallest share of the time is a quarter.
     @Test
     void backfillYieldsToSlowWritersWithoutStarving() {
-        Duration alone = backfill(false);
-        Duration beside = backfill(true);
+        Duration besideFast = backfill(false);
+        Duration besideSlow = backfill(true);
 
-        assertThat(beside).isBetween(alone.multipliedBy(2), alone.multipliedBy(10));
+        assertThat(besideSlow).isBetween(besideFast.multipliedBy(2), besideFast.multipliedBy(8));
     }
 
-    /// @param written whether the table receives writes, and its nodes report them as slow
-    private static Duration backfill(boolean written) {
+    /// @param isSlow whether the nodes report the concurrent writes as slow
+    private static Duration backfill(boolean isSlow) {
         QuietTable run = new QuietTable();
+        run.add(run.table.keysOnlyIndex);
         for (int i = 0; i < 4_000; i++) {
             run.write(i, 0);
             run.runFor(STEADY);
         }
         run.runFor(Duration.ofSeconds(1));
-        if (written) {
+        run.every(STEADY, () -> run.write(run.random().nextInt(KEYS), 0));
+        if (isSlow) {
             long slow = Duration.ofMillis(20).toNanos();
-            run.every(STEADY, () -> run.write(run.random().nextInt(KEYS), 0));
             run.every(STEADY, () -> run.nodes().onEachNode(node -> node.pacer().observe(slow)));
         }
         run.table.add(run.table.fullIndex);
