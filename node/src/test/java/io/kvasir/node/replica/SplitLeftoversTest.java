@@ -256,11 +256,28 @@ class SplitLeftoversTest {
         assertThat(parent.get(pointer)).isNull();
     }
 
+    @Test
+    void crashThatKeepsOnlyTheFirstEntryOfAMergeLeavesNoPointerOfTheNeighbour() {
+        apply(Splits.split(machine.state(), Epoch.FIRST, CUT, CHILD, MemoryReplica.PEERS));
+        KeyRange neighbour = new KeyRange(CUT, null);
+        apply(Merges.begin(machine.state(), machine.state().epoch(), CHILD, neighbour, 1));
+        Mutation.Put uncleared = pointerTo("z");
+        parent.store().write(List.of(uncleared));
+        machine.flush().join();
+
+        crash();
+
+        assertThat(parent.get(uncleared.key())).isNull();
+    }
+
+    private static Mutation.Put pointerTo(String sortKey) {
+        Bytes indexAndValue = Bytes.ofHex("01410001");
+        return LocalIndexPointers.put(COLLECTION.concat(indexAndValue).concat(Bytes.utf8(sortKey)));
+    }
+
     /// The first split cuts an item collection, and the second takes the rest of it away.
     private Bytes splitTwiceLeavingAPointer() {
-        Mutation.Put pointer =
-                LocalIndexPointers.put(
-                        COLLECTION.concat(Bytes.ofHex("01410001")).concat(Bytes.utf8("a")));
+        Mutation.Put pointer = pointerTo("a");
         apply(List.of(pointer));
         long child = 100;
         for (Bytes at : List.of(CUT, Bytes.ofHex("7fffffff"))) {
