@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.chaos.simulation.cluster.SimulatedScrubs;
+import io.kvasir.chaos.simulation.feature.Feature;
+import io.kvasir.chaos.simulation.feature.FeatureRun;
 import io.kvasir.chaos.simulation.transaction.BackupRun;
 import io.kvasir.chaos.simulation.transaction.TransactionRun;
 import io.kvasir.model.Bytes;
@@ -40,24 +42,18 @@ class ScrubSimulationTest {
 
     @Test
     void raisesNoAlarmWhilePartitionsSplitAndMergeUnderFaults() {
-        requireNoAlarm(1, List.of(StreamRun::new, TtlRun::new, LocalIndexRun::new));
+        requireNoAlarm(
+                2,
+                List.of(seed ->
+                        FeatureRun.of(seed, Feature.STREAM, Feature.TTL, Feature.LOCAL_INDEX)));
     }
 
     @Test
     @Tag("soak")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void raisesNoAlarmInAnyWorld() {
-        requireNoAlarm(
-                20,
-                List.of(
-                        StreamRun::new,
-                        TtlRun::new,
-                        LocalIndexRun::new,
-                        GlobalIndexRun::new,
-                        CountsRun::new,
-                        PartitionRun::new,
-                        TransactionRun::of,
-                        BackupRun::new));
+        requireNoAlarm(100, List.of(FeatureRun::of));
+        requireNoAlarm(20, List.of(PartitionRun::new, TransactionRun::of, BackupRun::new));
     }
 
     private static void requireNoAlarm(int seeds, List<Function<Seed, ClusterScenario>> worlds) {

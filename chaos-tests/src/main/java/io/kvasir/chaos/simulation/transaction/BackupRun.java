@@ -296,6 +296,9 @@ public final class BackupRun extends TransactionScenario {
         if (chance(0.5)) {
             putOrDelete();
             simulation.runFor(TIMEOUT);
+            // No worker runs before the idle hours, so this restore may fall into a gap.
+            RestoreSource latest = RestoreSource.newBuilder().setTable(RECOVERED.getName()).build();
+            attempt(() -> startRestoreJob(points.resolve(latest)));
         }
         clocks.skip(Duration.ofHours(random.nextInt(2, 21)));
     }
@@ -481,15 +484,19 @@ public final class BackupRun extends TransactionScenario {
         restore(wanted);
     }
 
+    private void startRestoreJob(RestorePoint point) {
+        filling.put(++fills, new Restored(point, new TreeMap<>()));
+        context.jobs().create(RESTORE, Integer.toString(fills), point);
+    }
+
     /// Starts jobs that restore a state, or reads it in several pieces as resumed jobs do.
     private RestorePoint restore(RestoreSource.Builder wanted) {
         RestorePoint point = points.resolve(wanted.build());
-        Restored restored = new Restored(point, new TreeMap<>());
         if (chance(0.4)) {
-            filling.put(++fills, restored);
-            context.jobs().create(RESTORE, Integer.toString(fills), point);
+            startRestoreJob(point);
             return point;
         }
+        Restored restored = new Restored(point, new TreeMap<>());
         KeySelection rest = KeySelection.ALL;
         for (boolean hasMore = true; hasMore; ) {
             try (Cursor<ArchiveRecord> cursor = points.items(point, rest)) {

@@ -4,21 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BackupSimulationIT {
     @Test
-    void restoresEqualTheHistoryUnderFaults() {
-        Seeds.each(3, seed -> assertThat(new BackupRun(seed).run().failures()).isEmpty());
-    }
+    void restoresEqualTheHistoryUnderFaultsOrReportAGap() {
+        List<Integer> failedRestores = new ArrayList<>();
 
-    /// With this seed, the latest state is accepted, and leaves the change log unarchived.
-    @Test
-    void restoreThatFallsIntoAGapFailsAndSaysSo() {
-        BackupRun run = new BackupRun(new Seed(0xaccff9903175e504L));
+        Seeds.each(
+                4,
+                seed -> {
+                    BackupRun run = new BackupRun(seed);
+                    assertThat(run.run().failures()).isEmpty();
+                    failedRestores.add(run.simulation().countOf("a restore fails"));
+                });
 
-        assertThat(run.run().failures()).isEmpty();
-        assertThat(run.simulation().countOf("a restore fails")).isPositive();
+        assertThat(failedRestores).anyMatch(count -> count > 0);
     }
 
     @Test
