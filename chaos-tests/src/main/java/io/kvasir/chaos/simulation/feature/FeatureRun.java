@@ -320,7 +320,9 @@ public class FeatureRun extends TransactionScenario {
         if (mix.has(Feature.TTL)) {
             clocks.skip(TtlWorkload.ALL_DELETED);
         }
-        awaitRest(() -> tables.stream().allMatch(this::isSettled), "a table's rules do not settle");
+        if (!becomesTrue(() -> tables.stream().allMatch(this::isSettled))) {
+            throw new AssertionError("a table's rules do not settle with " + mix);
+        }
         controlPlane.publishStaleMap();
         simulation.runFor(REST);
         awaitAllKeysServed();
@@ -330,14 +332,8 @@ public class FeatureRun extends TransactionScenario {
         }
     }
 
-    /// Like `await`, for a condition that is too costly to evaluate after every event.
-    void awaitRest(BooleanSupplier condition, String otherwise) {
-        if (!becomesTrue(condition)) {
-            throw new AssertionError(otherwise + " with " + mix);
-        }
-    }
-
-    /// Polls a condition for as long as a healed cluster may need.
+    /// Polls a condition for as long as a healed cluster may need. Unlike `await`, it does not
+    /// evaluate it after every event.
     boolean becomesTrue(BooleanSupplier condition) {
         long until = simulation.nanoTime() + SimulatedNodes.SOON.toNanos();
         while (!condition.getAsBoolean()) {

@@ -14,6 +14,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.routing.request.ReadOptions;
+import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.Operation;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.random.RandomGenerator;
 /// Inserts into an item collection, and readers that page through all of it with stale maps. They
 /// must neither skip nor repeat an item.
 final class PageWorkload implements Workload {
+    private static final String CHECKER = "page-completeness";
     private static final String COLLECTION = "pages";
     private static final String ATTRIBUTE = "page";
     private static final int KEYS = 1_000_000;
@@ -92,19 +94,21 @@ final class PageWorkload implements Workload {
     @Override
     public void checkAtRest() {
         long rested = simulation.nanoTime();
-        run.awaitRest(
-                () -> {
-                    readers.forEach(Reader::read);
-                    return readers.stream().allMatch(reader -> reader.succeededNanos >= rested);
-                },
-                "a reader cannot read the collection after recovery");
+        if (!run.becomesTrue(() -> haveAllReadSince(rested))) {
+            run.findings.add(
+                    CHECKER,
+                    new Verdict.Violated("a reader cannot read the healed collection", List.of()));
+        }
+    }
+
+    private boolean haveAllReadSince(long nanos) {
+        readers.forEach(Reader::read);
+        return readers.stream().allMatch(reader -> reader.succeededNanos >= nanos);
     }
 
     @Override
     public void checkHistory() {
-        run.findings.add(
-                "page-completeness",
-                PageCompleteness.check(List.copyOf(inserts.values()), readings));
+        run.findings.add(CHECKER, PageCompleteness.check(List.copyOf(inserts.values()), readings));
     }
 
     private final class Reader {

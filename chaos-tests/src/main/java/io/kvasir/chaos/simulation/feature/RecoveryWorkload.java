@@ -142,12 +142,10 @@ final class RecoveryWorkload implements Workload {
         List<Long> writes = run.versions.all(table.range);
         long last = writes.isEmpty() ? 1 : writes.getLast();
         TableArchive archive = new TableArchive(store, definition.getId());
-        run.awaitRest(
-                () -> {
-                    work();
-                    return archive.timeline().restorableEnd() >= last;
-                },
-                "archiving does not catch up");
+        if (!run.becomesTrue(() -> workAndReach(archive, last))) {
+            fail("archiving does not catch up");
+            return;
+        }
         List<RecoveryWindow> windows =
                 points.recoverable(definition.getName(), "").getFirst().getWindowsList();
         for (int i = 0; i < RESTORES_AT_REST && !writes.isEmpty(); i++) {
@@ -157,6 +155,11 @@ final class RecoveryWorkload implements Workload {
                     RestoreSource.newBuilder()
                             .setTimeMs(Math.clamp(nearMs, window.getFromMs(), window.getToMs())));
         }
+    }
+
+    private boolean workAndReach(TableArchive archive, long version) {
+        work();
+        return archive.timeline().restorableEnd() >= version;
     }
 
     private void restore(RestoreSource.Builder wanted) {

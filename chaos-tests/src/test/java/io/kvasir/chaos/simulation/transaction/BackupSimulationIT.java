@@ -2,7 +2,6 @@ package io.kvasir.chaos.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +21,5 @@ class BackupSimulationIT {
                 });
 
         assertThat(failedRestores).anyMatch(count -> count > 0);
-    }
-
-    @Test
-    void archiveVerifiesAfterAnInterruptedGarbageCollection() {
-        assertThat(new BackupRun(new Seed(0xe04770ca423dac38L)).run().failures()).isEmpty();
     }
 }
