@@ -10,12 +10,12 @@ import io.kvasir.node.partition.stream.ChangeLogReader;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Tier;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A search of one side of a merge for the first change that each global index has not received.
@@ -54,6 +54,10 @@ public final class UndeliveredChanges {
 
     /// Examines a change record of any table. Records must be added in key order.
     public void add(Bytes key, Bytes value) {
+        add(key, value, _ -> true);
+    }
+
+    private void add(Bytes key, Bytes value, Predicate<KeyspaceId> indexes) {
         Bytes item = ChangeRecord.globalKey(key);
         if (searched.isEmpty()
                 || !table.equals(Optional.of(GlobalKey.keyspaceOf(item)))
@@ -63,7 +67,7 @@ public final class UndeliveredChanges {
         Bytes position = ChangeRecord.position(key);
         for (ChangeRecord.IndexChange change : ChangeRecord.decode(key, value).indexChanges()) {
             Bytes stored = searched.get(change.index());
-            if (stored != null && stored.compareTo(position) <= 0) {
+            if (stored != null && stored.compareTo(position) <= 0 && indexes.test(change.index())) {
                 searched.remove(change.index());
                 found.put(change.index(), position);
             }
@@ -71,17 +75,23 @@ public final class UndeliveredChanges {
     }
 
     /// Examines the records in this side's own store. Blocks on disk I/O.
+    ///
+    /// Each index has its own scan, because gigabytes of records can lie between the position of
+    /// one that lags and one that does not, and the neighbour is sealed meanwhile.
     public void addAll(StoreReader store) {
-        if (!searched.isEmpty()) {
-            new ChangeLogReader(store, table.orElseThrow(), side.hybridTime())
-                    .scan(
-                            Collections.min(searched.values()),
-                            Tier.ONCE,
-                            (key, value) -> {
-                                add(key, value);
-                                return !searched.isEmpty();
-                            });
-        }
+        new LinkedHashMap<>(searched).forEach((index, from) -> search(store, index, from));
+    }
+
+    private void search(StoreReader store, KeyspaceId index, Bytes from) {
+        new ChangeLogReader(store, table.orElseThrow(), side.hybridTime())
+                .scan(
+                        from,
+                        Tier.ONCE,
+                        (key, value) -> {
+                            // Another index may have an undelivered change before `from`.
+                            add(key, value, index::equals);
+                            return searched.containsKey(index);
+                        });
     }
 
     /// Returns the position at which each index resumes after the merge. It is at most the version

@@ -31,8 +31,11 @@ import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader;
 import io.kvasir.proto.ItemCodec;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -42,17 +45,7 @@ import org.junit.jupiter.api.Test;
 /// Tests of the change records for global indexes, and of the fencing of feed sessions.
 class IndexFeedsTest {
     private static final KeyspaceId TABLE = new KeyspaceId(0x80000001);
-    private static final Index INDEX =
-            new Index(
-                    "byColour",
-                    Index.Scope.GLOBAL,
-                    1,
-                    new KeyspaceId(0x40000001),
-                    List.of(new KeyAttribute("colour", KeyType.S)),
-                    List.of(),
-                    IndexProjection.include(List.of("shown")),
-                    Capacity.OnDemand.UNLIMITED,
-                    Index.State.CREATING);
+    private static final Index INDEX = index("byColour", 0x40000001);
     private static final Bytes A = key("a");
     private static final TableRules RULES =
             new TableRules(1, Optional.empty(), List.of(INDEX), List.of("id"));
@@ -61,6 +54,19 @@ class IndexFeedsTest {
 
     private final MemoryReplica replica = new MemoryReplica(3, KeyRange.ALL);
     private long version = 100;
+
+    private static Index index(String name, int keyspace) {
+        return new Index(
+                name,
+                Index.Scope.GLOBAL,
+                1,
+                new KeyspaceId(keyspace),
+                List.of(new KeyAttribute("colour", KeyType.S)),
+                List.of(),
+                IndexProjection.include(List.of("shown")),
+                Capacity.OnDemand.UNLIMITED,
+                Index.State.CREATING);
+    }
 
     private static Bytes key(String id) {
         return GlobalKey.of(TABLE, Bytes.utf8(id), Bytes.EMPTY);
@@ -213,6 +219,62 @@ class IndexFeedsTest {
         FeedProgress ahead = FeedProgress.ofNewIndex(INDEX.keyspace(), version + 1);
         assertThat(IndexFeeds.advance(replica.state, Epoch.FIRST, TABLE, ahead, replica.store::get))
                 .isEmpty();
+    }
+
+    @Test
+    void mergeReadsNoFurtherThanEachIndexsFirstUndeliveredChange() {
+        Index caughtUp = index("caughtUp", 0x40000002);
+        Index slightlyBehind = index("slightlyBehind", 0x40000003);
+        List<Index> indexes = List.of(INDEX, caughtUp, slightlyBehind);
+        TableRules rules = new TableRules(2, Optional.empty(), indexes, List.of("id"));
+        replica.log(Maintenance.setRules(replica.state, TABLE, rules));
+        List<Bytes> positions = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            Mutation.Put record = put(item("red", "v" + i, "x")).getFirst().mutation();
+            positions.add(ChangeRecord.position(record.key()));
+        }
+        advance(caughtUp, positions.getLast().successor());
+        advance(slightlyBehind, positions.get(990));
+        List<Bytes> read = new ArrayList<>();
+
+        UndeliveredChanges left = new UndeliveredChanges(replica.state, key("z"));
+        left.addAll(recording(read));
+
+        assertThat(read).hasSize(2);
+        MemoryReplica idle = new MemoryReplica(4, new KeyRange(key("z"), null));
+        assertThat(
+                        UndeliveredChanges.resumePositions(
+                                left, new UndeliveredChanges(idle.state, key("z"))))
+                .isEqualTo(
+                        Map.of(
+                                INDEX.keyspace(), positions.getFirst(),
+                                slightlyBehind.keyspace(), positions.get(990),
+                                caughtUp.keyspace(), ChangeRecord.position(version)));
+    }
+
+    private void advance(Index index, Bytes position) {
+        FeedProgress reached = new FeedProgress(index.keyspace(), position, Optional.empty());
+        replica.log(
+                IndexFeeds.advance(replica.state, Epoch.FIRST, TABLE, reached, replica.store::get));
+    }
+
+    /// Returns the replica's store, whose scans add the keys that they visit to a list.
+    private StoreReader recording(List<Bytes> visited) {
+        return new StoreReader() {
+            @Override
+            public Lookup get(Bytes key, Tier tier) {
+                return replica.get(key, tier);
+            }
+
+            @Override
+            public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
+                return replica.scan(
+                        range,
+                        direction,
+                        tier,
+                        (key, value) -> visited.add(key) && visitor.visit(key, value));
+            }
+        };
     }
 
     private boolean step(KeyRange source, long session, long number) {
