@@ -182,9 +182,15 @@ public final class MergeWork {
             for (KeyspaceId table : KeyRanges.sharedTables(left.state().range())) {
                 log((state, _, view) -> IndexFeeds.rewind(state, table, view));
             }
-            log((state, nowMs, view) ->
-                    Merges.begin(
-                            state, task.epoch(), task.right().id(), task.right().range(), number));
+            for (long each : Merges.attemptsToBegin(task.right().range(), number)) {
+                log((state, _, _) ->
+                        Merges.begin(
+                                state,
+                                task.epoch(),
+                                task.right().id(),
+                                task.right().range(),
+                                each));
+            }
             requireMergedIn();
             steps.reached(Step.BEGUN, left.partition());
             MergedRecords.Copy right = pull();

@@ -62,6 +62,7 @@ class SplitLeftoversTest {
     private static final KeyspaceId RIGHT = new KeyspaceId(0xFFFFFFFF);
     private static final PartitionId PARENT = new PartitionId(3);
     private static final PartitionId CHILD = new PartitionId(7);
+    private static final PartitionId NEIGHBOUR = new PartitionId(8);
     private static final Bytes COLLECTION = GlobalKey.itemCollection(RIGHT, Bytes.utf8("artist"));
     private static final Bytes CUT = COLLECTION.concat(Bytes.utf8("m"));
     private static final long NOW_MS = 1_800_000_000_000L;
@@ -251,9 +252,34 @@ class SplitLeftoversTest {
         parent.store().write(List.of(StrayEntries.cleaned(parent.state().descriptor())));
         KeyRange neighbour = new KeyRange(parent.state().range().end(), CUT);
 
-        apply(Merges.begin(machine.state(), machine.state().epoch(), CHILD, neighbour, 1));
+        beginMerge(neighbour);
 
         assertThat(parent.get(pointer)).isNull();
+    }
+
+    @Test
+    void mergeKeepsThePointersOfAChildThatIsNotSeededYet() {
+        Mutation.Put ofNeighbour = pointerTo("a");
+        Mutation.Put ofChild = pointerTo("z");
+        apply(List.of(ofNeighbour, ofChild));
+        apply(Splits.split(machine.state(), Epoch.FIRST, CUT, CHILD, MemoryReplica.PEERS));
+        KeyRange neighbour = new KeyRange(Bytes.ofHex("7fffffff"), CUT);
+        PartitionState state = machine.state();
+        apply(
+                Splits.split(
+                        state, state.epoch(), neighbour.start(), NEIGHBOUR, MemoryReplica.PEERS));
+
+        beginMerge(neighbour);
+
+        assertThat(parent.get(ofNeighbour.key())).isNull();
+        assertThat(finish(machine.state().splits().get(CHILD)).get(ofChild.key())).isNotNull();
+    }
+
+    private void beginMerge(KeyRange neighbour) {
+        for (long attempt : Merges.attemptsToBegin(neighbour, 1)) {
+            PartitionState state = machine.state();
+            apply(Merges.begin(state, state.epoch(), NEIGHBOUR, neighbour, attempt));
+        }
     }
 
     @Test

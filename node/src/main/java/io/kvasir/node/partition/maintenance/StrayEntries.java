@@ -68,13 +68,12 @@ public final class StrayEntries {
                 .toList();
     }
 
-    /// Returns the store key range of the pointers of the item collection that a right neighbour's
-    /// end cuts, unless the partition to its left has a part of that collection too.
-    public static Optional<KeyRange> ofFarCollection(KeyRange neighbour) {
-        return Optional.ofNullable(neighbour.end())
+    /// Whether a range's end cuts an item collection that its start does not cut.
+    public static boolean endCutsAnotherCollection(KeyRange range) {
+        return Optional.ofNullable(range.end())
                 .map(ItemCollections::cutBy)
-                .filter(cut -> !cut.equals(ItemCollections.cutBy(neighbour.start())))
-                .map(cut -> KeyRange.ofPrefix(Space.LOCAL_INDEX.key(cut)));
+                .filter(cut -> !cut.equals(ItemCollections.cutBy(range.start())))
+                .isPresent();
     }
 
     /// Returns the store key ranges in which strays and valid records are interleaved.

@@ -85,11 +85,24 @@ public final class Merges {
         for (KeyRange place : RangeData.places(range, kind -> !resumes || !kind.isCopiedAhead())) {
             mutations.add(RangeData.deletion(place));
         }
-        // Releases up to 0.5.0 mark a store as clean although it still has these.
-        StrayEntries.ofFarCollection(range).map(RangeData::deletion).ifPresent(mutations::add);
         mutations.addAll(StrayEntries.left(state.tables()));
         mutations.add(new Receiving(right, range, attempt, 0, 0).mutation());
         return mutations;
+    }
+
+    /// Returns the attempts that must [#begin], in order, so that every replica has cleared the
+    /// neighbour's range. The last is `attempt` itself.
+    ///
+    /// If the neighbour's end cuts an item collection, its pointers there are interleaved with
+    /// those of the next partition. A replica may still have to seed that partition from its store,
+    /// so no entry may delete them as a range. Each replica instead deletes the neighbour's one by
+    /// one, unless its store counts as clean. Releases up to 0.5.0 mark a store as clean although
+    /// it still has them. But no release trusts that mark while a merge is in progress, so an
+    /// attempt that copies nothing goes first.
+    public static List<Long> attemptsToBegin(KeyRange neighbour, long attempt) {
+        return StrayEntries.endCutsAnotherCollection(neighbour)
+                ? List.of(attempt + 1, attempt)
+                : List.of(attempt);
     }
 
     /// Copies in records of the neighbour's store, and deletions of records that it no longer has.
