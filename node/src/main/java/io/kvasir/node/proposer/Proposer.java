@@ -1,5 +1,6 @@
 package io.kvasir.node.proposer;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.Invariant;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.cluster.DiskPressure;
@@ -21,6 +22,7 @@ import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -162,15 +164,45 @@ public final class Proposer {
             submission.operations().forEach(operation -> operation.respond(failure));
             return submission.reply();
         }
-        List<Operation> admitted =
-                indexBacklogs.admitted(space.admitted(submission.operations(), log));
-        List<Operation> rejected = queue.addAll(admitted);
+        List<Operation> rejected = queue.addAll(admitted(submission));
         schedule();
         if (!rejected.isEmpty()) {
             metrics.rejectedFull.increment(rejected.size());
             rejected.forEach(each -> each.respond(WriteFailures.queueFull(each.keyspace)));
         }
         return submission.reply();
+    }
+
+    private List<Operation> admitted(Submission submission) {
+        return indexBacklogs.admitted(space.admitted(submission.operations(), log));
+    }
+
+    /// Applies the admission control for puts of some items to a system command that does work for
+    /// a client. The first item decides, so that a large command cannot starve. The others only use
+    /// up the headroom of lagging indexes.
+    ///
+    /// @param keys the global keys of at least one item
+    /// @return the rejection; empty if the command may be submitted
+    public Optional<WriteOutcome.Failed> admitAsPuts(List<Bytes> keys) {
+        List<Submission> puts = keys.stream().map(Proposer::emptyPut).toList();
+        Submission first = puts.getFirst();
+        if (admitted(first).isEmpty()) {
+            return Optional.of((WriteOutcome.Failed) first.reply().join().outcomes().getFirst());
+        }
+        puts.stream().skip(1).forEach(this::admitted);
+        return Optional.empty();
+    }
+
+    private static Submission emptyPut(Bytes key) {
+        WriteCommand put =
+                new WriteCommand(
+                        key,
+                        Optional.empty(),
+                        new WriteCommand.Change.Put(Bytes.EMPTY, 0),
+                        Optional.empty(),
+                        WriteCommand.ReturnedAttributes.NONE,
+                        false);
+        return new Submission(List.of(put), 0, null);
     }
 
     /// @return completes with whether the command took effect, never exceptionally

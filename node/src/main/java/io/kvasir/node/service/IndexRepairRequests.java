@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.index.IndexRepairs;
 import io.kvasir.node.partition.index.IndexRepairs.Repair;
+import io.kvasir.node.proposer.Proposer;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.Mutation;
@@ -41,7 +42,7 @@ final class IndexRepairRequests {
         List<KeyRange> ranges = repairs.stream().map(each -> Access.only(each.item())).toList();
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica ->
-                        log(replica, table, index, repairs, caller)
+                        log(replica.proposer(), table, index, repairs, caller.deadlineNanos())
                                 .thenApplyAsync(
                                         isLogged -> {
                                             if (!isLogged) {
@@ -67,12 +68,18 @@ final class IndexRepairRequests {
     }
 
     /// @return whether the records are known to be committed
-    private static CompletableFuture<Boolean> log(
-            Replica replica,
+    /// @throws RejectedException if puts of the items would be rejected, because a disk is full or
+    ///   an index lags
+    static CompletableFuture<Boolean> log(
+            Proposer proposer,
             KeyspaceId table,
             KeyspaceId index,
             List<Repair> repairs,
-            IncomingCall caller) {
+            long deadlineNanos) {
+        proposer.admitAsPuts(repairs.stream().map(Repair::item).toList())
+                .ifPresent(rejection -> {
+                    throw new RejectedException(StorageErrors.of(rejection));
+                });
         AtomicBoolean hasRecords = new AtomicBoolean();
         SystemCommand command =
                 SystemCommand.exclusive((state, _, _) -> {
@@ -80,9 +87,7 @@ final class IndexRepairRequests {
                     hasRecords.set(!records.isEmpty());
                     return records;
                 });
-        return replica.proposer()
-                .submit(command, caller.deadlineNanos())
-                .thenApply(done -> done && hasRecords.get());
+        return proposer.submit(command, deadlineNanos).thenApply(done -> done && hasRecords.get());
     }
 
     private static RejectedException failure(Replica replica, KeyspaceId table, KeyspaceId index) {

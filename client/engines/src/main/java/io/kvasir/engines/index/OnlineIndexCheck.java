@@ -10,6 +10,7 @@ import io.kvasir.client.PageResult;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
+import io.kvasir.client.ThrottledException;
 import io.kvasir.client.UnavailableException;
 import io.kvasir.model.Limits;
 import io.kvasir.model.item.Item;
@@ -288,7 +289,10 @@ public final class OnlineIndexCheck {
         while (true) {
             try {
                 return throttled(request);
-            } catch (UnavailableException | DeadlineExceededException | OutcomeUnknownException e) {
+            } catch (UnavailableException
+                    | DeadlineExceededException
+                    | OutcomeUnknownException
+                    | ThrottledException e) {
                 if (System.nanoTime() - start > timeout.toNanos()) {
                     throw e;
                 }
