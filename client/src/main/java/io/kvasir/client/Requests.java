@@ -234,7 +234,11 @@ final class Requests {
                         .setConsistency(
                                 switch (read.consistency()) {
                                     case EVENTUAL -> io.kvasir.proto.v1.Consistency.EVENTUAL;
-                                    case STRONG -> io.kvasir.proto.v1.Consistency.STRONG;
+                                    case STRONG ->
+                                            read.withExpired()
+                                                    ? io.kvasir.proto.v1.Consistency
+                                                            .STRONG_WITH_EXPIRED
+                                                    : io.kvasir.proto.v1.Consistency.STRONG;
                                 });
         read.session().ifPresent(session -> wire.setSessionToken(session.tokenBytes()));
         return wire.build();

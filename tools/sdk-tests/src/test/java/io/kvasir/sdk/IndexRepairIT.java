@@ -10,6 +10,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.kvasir.cli.Kvasir;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
+import io.kvasir.client.Expiry;
 import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
@@ -43,6 +44,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +117,28 @@ class IndexRepairIT {
     }
 
     @Test
+    void findsAndRepairsAnOrphanedEntryThatHasExpired() {
+        createExpiring("haunted");
+        damage("haunted", List.of(expiring(9, -3_600)), List.of(item(8, "a", 0)));
+        assertThat(check("haunted")).startsWith("1 ").contains("1 difference");
+
+        assertThat(check("haunted", "--repair"))
+                .startsWith("0 ")
+                .contains("1 repaired, no difference left");
+
+        client.updateExpiry("haunted", Optional.of("expires"), true);
+        assertIndexEqualsTable("haunted");
+    }
+
+    @Test
+    void itemsThatExpireDuringTheCheckAreNoDifference() {
+        createExpiring("expiring");
+        IntStream.range(0, 60)
+                .forEach(i -> client.put(PutItem.into("expiring", expiring(i, i / 10 - 2))));
+        assertThat(check("expiring")).startsWith("0 ").contains("no difference");
+    }
+
+    @Test
     void rejectsInvalidRequests() {
         create("misrepaired", 0);
         List<Item> one = List.of(item(0, "a", 0));
@@ -147,6 +171,18 @@ class IndexRepairIT {
         return Item.of("id", AttributeValue.of("i" + id))
                 .with("group", AttributeValue.of(group))
                 .with("note", AttributeValue.of(note));
+    }
+
+    private static Item expiring(int id, long inSeconds) {
+        long expires = Instant.now().getEpochSecond() + inSeconds;
+        return item(id, "a", 0).with("expires", AttributeValue.of(expires));
+    }
+
+    private void createExpiring(String table) {
+        create(table, 1);
+        client.updateExpiry(table, Optional.of("expires"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> client.describeExpiry(table).status() == Expiry.Status.ENABLED);
     }
 
     private void create(String table, int items) {

@@ -61,7 +61,7 @@ public final class Preparation {
     }
 
     ReadOptions options(ReadOptions requested) {
-        return requested.withExpired(withExpired);
+        return requested.withExpired(withExpired || requested.withExpired());
     }
 
     public KeyRead get(Table table, GetItem request) {

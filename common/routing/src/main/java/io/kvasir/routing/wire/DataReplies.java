@@ -157,11 +157,7 @@ public final class DataReplies {
                         .putAllExpressionAttributeNames(keys.substitutions().names())
                         .setOptions(
                                 ReadOptions.newBuilder()
-                                        .setConsistency(
-                                                switch (keys.options().consistency()) {
-                                                    case EVENTUAL -> Consistency.EVENTUAL;
-                                                    case STRONG -> Consistency.STRONG;
-                                                })
+                                        .setConsistency(consistency(keys.options()))
                                         .setSessionToken(
                                                 keys.options().session().isEmpty()
                                                         ? ByteString.EMPTY
@@ -191,5 +187,13 @@ public final class DataReplies {
             wire.setSessionToken(info.session().toBytes());
         }
         return wire.build();
+    }
+
+    private static Consistency consistency(io.kvasir.routing.request.ReadOptions options) {
+        return switch (options.consistency()) {
+            case EVENTUAL -> Consistency.EVENTUAL;
+            case STRONG ->
+                    options.withExpired() ? Consistency.STRONG_WITH_EXPIRED : Consistency.STRONG;
+        };
     }
 }

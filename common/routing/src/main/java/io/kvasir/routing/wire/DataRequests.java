@@ -19,7 +19,6 @@ import io.kvasir.proto.v1.UpdateItemRequest;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchWrite;
 import io.kvasir.routing.request.ByIndex;
-import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.DeleteItem;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
@@ -213,15 +212,17 @@ public final class DataRequests {
     }
 
     public static ReadOptions read(io.kvasir.proto.v1.ReadOptions wire) {
-        Consistency consistency =
+        ReadOptions options =
                 switch (wire.getConsistency()) {
-                    case EVENTUAL -> Consistency.EVENTUAL;
-                    case STRONG -> Consistency.STRONG;
+                    case EVENTUAL -> ReadOptions.EVENTUAL;
+                    case STRONG -> ReadOptions.STRONG;
+                    case STRONG_WITH_EXPIRED -> ReadOptions.STRONG.withExpired(true);
                     case UNRECOGNIZED ->
                             throw new InvalidArgumentException(
-                                    "consistency is unknown; it must be EVENTUAL or STRONG");
+                                    "consistency is unknown; it must be EVENTUAL, STRONG or"
+                                            + " STRONG_WITH_EXPIRED");
                 };
-        return ReadOptions.of(consistency).withSession(SessionToken.parse(wire.getSessionToken()));
+        return options.withSession(SessionToken.parse(wire.getSessionToken()));
     }
 
     private static ReturnValues returnValues(io.kvasir.proto.v1.ReturnValues wire) {
