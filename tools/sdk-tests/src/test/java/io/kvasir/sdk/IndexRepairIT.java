@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import io.kvasir.cli.Kvasir;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
@@ -35,13 +38,23 @@ import io.kvasir.proto.internal.v1.FeedSession;
 import io.kvasir.proto.internal.v1.IndexEntry;
 import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.v1.Consistency;
+import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.Node;
 import io.kvasir.proto.v1.NodeStatus;
+import io.kvasir.proto.v1.PageResponse;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
+import io.kvasir.proto.v1.ScanRequest;
+import io.kvasir.proto.v1.TableResponse;
+import io.kvasir.proto.v1.TablesGrpc;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,6 +152,62 @@ class IndexRepairIT {
     }
 
     @Test
+    void checkFailsIfTheRouterCannotShowExpiredEntries() throws IOException {
+        createExpiring("behind-old-router");
+        ManagedChannel router =
+                ManagedChannelBuilder.forTarget(cluster.endpoint()).usePlaintext().build();
+        Server old = startOldRouter(router);
+        try {
+            assertThat(checkAt("127.0.0.1:" + old.getPort(), "behind-old-router"))
+                    .doesNotStartWith("0 ")
+                    .contains("upgrade all routers");
+        } finally {
+            old.shutdownNow();
+            router.shutdownNow();
+        }
+    }
+
+    /// Starts a proxy that, like a router of 0.5.0, knows only eventual and strong scans.
+    private static Server startOldRouter(ManagedChannel router) throws IOException {
+        var tables =
+                new TablesGrpc.TablesImplBase() {
+                    @Override
+                    public void describeTable(
+                            DescribeTableRequest request, StreamObserver<TableResponse> reply) {
+                        TablesGrpc.newStub(router).describeTable(request, reply);
+                    }
+                };
+        var data =
+                new DataGrpc.DataImplBase() {
+                    @Override
+                    public void scan(ScanRequest request, StreamObserver<PageResponse> reply) {
+                        ScanRequest.Builder changed = request.toBuilder();
+                        if (request.getOptions().getConsistencyValue() > Consistency.STRONG_VALUE) {
+                            changed.getOptionsBuilder().setConsistencyValue(Integer.MAX_VALUE);
+                        }
+                        DataGrpc.newStub(router).scan(changed.build(), reply);
+                    }
+                };
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        return NettyServerBuilder.forAddress(address)
+                .addService(tables)
+                .addService(data)
+                .build()
+                .start();
+    }
+
+    @Test
+    void repairDoesNotWaitForAnAbsentItemToExpire() {
+        createExpiring("orphaned");
+        damage("orphaned", List.of(item(9, "a", 0)), List.of(item(8, "a", 0)));
+        long start = System.nanoTime();
+
+        assertThat(check("orphaned", "--repair")).startsWith("0 ").contains("1 repaired");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(1));
+    }
+
+    @Test
     void rejectsInvalidRequests() {
         create("misrepaired", 0);
         List<Item> one = List.of(item(0, "a", 0));
@@ -200,13 +269,17 @@ class IndexRepairIT {
                 .containsExactlyInAnyOrderElementsOf(client.pages(scan).items().toList());
     }
 
-    /// @return the exit status, a space, and the output
     private String check(String... arguments) {
+        return checkAt(cluster.endpoint(), arguments);
+    }
+
+    /// @return the exit status, a space, and the output
+    private static String checkAt(String endpoint, String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         String[] all =
                 Stream.concat(
-                                Stream.of("index", "check", "--endpoint=" + cluster.endpoint()),
+                                Stream.of("index", "check", "--endpoint=" + endpoint),
                                 Stream.of(arguments))
                         .toArray(String[]::new);
         return Kvasir.run(Screen.plain(out, out), all)

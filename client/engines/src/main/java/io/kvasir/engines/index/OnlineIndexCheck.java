@@ -65,15 +65,11 @@ public final class OnlineIndexCheck {
     /// An item that is unchanged for this many reads did not change while its entry was read.
     private static final int STABLE_READS = 3;
 
-    /// The longest time that an expired item is hidden before it is deleted.
-    private static final Duration HIDDEN_MAX = Duration.ofMinutes(1);
-
     private final KvasirClient client;
     private final TableDescription table;
     private final IndexView view;
     private final IndexEntries entries;
     private final Duration timeout;
-    private final Duration hidden;
     private final boolean hidesExpired;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
     private final AtomicLong read = new AtomicLong();
@@ -127,9 +123,7 @@ public final class OnlineIndexCheck {
         this.entries = new IndexEntries(client, table, view, this::strong);
         this.timeout = timeout;
         Expiry expiry = client.describeExpiry(table.name());
-        boolean isExpiring = expiry.status() != Expiry.Status.DISABLED;
-        this.hidesExpired = isExpiring && !expiry.returnsExpired();
-        this.hidden = isExpiring ? HIDDEN_MAX : Duration.ZERO;
+        this.hidesExpired = expiry.status() != Expiry.Status.DISABLED && !expiry.returnsExpired();
     }
 
     /// The number of items and entries read so far.
@@ -269,7 +263,6 @@ public final class OnlineIndexCheck {
     /// @return empty if the index turns out correct
     private Optional<Mismatch> settled(Suspect suspect) throws InterruptedException {
         Optional<Item> before = Optional.empty();
-        long since = System.nanoTime();
         int changes = 0;
         Optional<Difference> seen = Optional.empty();
         for (int looks = 0; ; looks++) {
@@ -278,13 +271,11 @@ public final class OnlineIndexCheck {
                             client.get(strong(GetItem.from(table.name(), suspect.key))).item());
             if (!item.equals(before)) {
                 before = item;
-                since = System.nanoTime();
                 looks = 0;
                 if (++changes > CHANGES_MAX) {
                     return Optional.of(new Mismatch(suspect, Optional.empty()));
                 }
-            } else if (looks >= STABLE_READS
-                    && (item.isPresent() || System.nanoTime() - since > hidden.toNanos())) {
+            } else if (looks >= STABLE_READS) {
                 return Optional.of(new Mismatch(suspect, seen));
             }
             Optional<Item> expected = item.flatMap(view::of);
