@@ -18,6 +18,7 @@ import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.maintenance.StrayEntries;
@@ -61,6 +62,9 @@ class SplitLeftoversTest {
     private static final KeyspaceId RIGHT = new KeyspaceId(0xFFFFFFFF);
     private static final PartitionId PARENT = new PartitionId(3);
     private static final PartitionId CHILD = new PartitionId(7);
+    private static final PartitionId NEIGHBOUR = new PartitionId(8);
+    private static final Bytes COLLECTION = GlobalKey.itemCollection(RIGHT, Bytes.utf8("artist"));
+    private static final Bytes CUT = COLLECTION.concat(Bytes.utf8("m"));
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final int RECORDS = 256;
     private static final int RECORD_BYTES = 20_000;
@@ -231,6 +235,85 @@ class SplitLeftoversTest {
         assertHoldsOnlyItsHalf(child);
         assertThat(quota.trims()).isZero();
         assertThat(quota.bytes()).isBetween(LOG_BYTES * 29 / 10, LOG_BYTES * 31 / 10);
+    }
+
+    @Test
+    void deletesPointersOfTheCollectionThatAnEarlierSplitCut() {
+        Bytes pointer = splitTwiceLeavingAPointer();
+
+        clean(parent, reclaimer);
+
+        assertThat(parent.get(pointer)).isNull();
+    }
+
+    @Test
+    void mergeKeepsNoPointerThatAnEarlierReleaseLeftInACleanStore() {
+        Bytes pointer = splitTwiceLeavingAPointer();
+        parent.store().write(List.of(StrayEntries.cleaned(parent.state().descriptor())));
+        KeyRange neighbour = new KeyRange(parent.state().range().end(), CUT);
+
+        beginMerge(neighbour);
+
+        assertThat(parent.get(pointer)).isNull();
+    }
+
+    @Test
+    void mergeKeepsThePointersOfAChildThatIsNotSeededYet() {
+        Mutation.Put ofNeighbour = pointerTo("a");
+        Mutation.Put ofChild = pointerTo("z");
+        apply(List.of(ofNeighbour, ofChild));
+        apply(Splits.split(machine.state(), Epoch.FIRST, CUT, CHILD, MemoryReplica.PEERS));
+        KeyRange neighbour = new KeyRange(Bytes.ofHex("7fffffff"), CUT);
+        PartitionState state = machine.state();
+        apply(
+                Splits.split(
+                        state, state.epoch(), neighbour.start(), NEIGHBOUR, MemoryReplica.PEERS));
+
+        beginMerge(neighbour);
+
+        assertThat(parent.get(ofNeighbour.key())).isNull();
+        assertThat(finish(machine.state().splits().get(CHILD)).get(ofChild.key())).isNotNull();
+    }
+
+    private void beginMerge(KeyRange neighbour) {
+        for (long attempt : Merges.attemptsToBegin(neighbour, 1)) {
+            PartitionState state = machine.state();
+            apply(Merges.begin(state, state.epoch(), NEIGHBOUR, neighbour, attempt));
+        }
+    }
+
+    @Test
+    void crashThatKeepsOnlyTheFirstEntryOfAMergeLeavesNoPointerOfTheNeighbour() {
+        apply(Splits.split(machine.state(), Epoch.FIRST, CUT, CHILD, MemoryReplica.PEERS));
+        KeyRange neighbour = new KeyRange(CUT, null);
+        apply(Merges.begin(machine.state(), machine.state().epoch(), CHILD, neighbour, 1));
+        Mutation.Put uncleared = pointerTo("z");
+        parent.store().write(List.of(uncleared));
+        machine.flush().join();
+
+        crash();
+
+        assertThat(parent.get(uncleared.key())).isNull();
+    }
+
+    private static Mutation.Put pointerTo(String sortKey) {
+        Bytes indexAndValue = Bytes.ofHex("01410001");
+        return LocalIndexPointers.put(COLLECTION.concat(indexAndValue).concat(Bytes.utf8(sortKey)));
+    }
+
+    /// The first split cuts an item collection, and the second takes the rest of it away.
+    private Bytes splitTwiceLeavingAPointer() {
+        Mutation.Put pointer = pointerTo("a");
+        apply(List.of(pointer));
+        long child = 100;
+        for (Bytes at : List.of(CUT, Bytes.ofHex("7fffffff"))) {
+            PartitionId id = new PartitionId(child++);
+            PartitionState state = machine.state();
+            apply(Splits.split(state, state.epoch(), at, id, MemoryReplica.PEERS));
+            machine.endSplit(machine.state().splits().get(id));
+        }
+        assertThat(parent.get(pointer.key())).isNotNull();
+        return pointer.key();
     }
 
     @Test

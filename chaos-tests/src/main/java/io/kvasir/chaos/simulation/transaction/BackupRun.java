@@ -11,6 +11,7 @@ import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.chaos.simulation.cluster.Clocks;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.SimulatedBulkStorage;
 import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
@@ -19,12 +20,9 @@ import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
-import io.kvasir.jobs.LeaseLostException;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.backup.BackupContext;
 import io.kvasir.jobs.backup.BackupJob;
-import io.kvasir.jobs.backup.CaptureJobs;
-import io.kvasir.jobs.backup.IdleRecoveryJob;
 import io.kvasir.jobs.backup.LiveTable;
 import io.kvasir.jobs.backup.OnDemandBackups;
 import io.kvasir.jobs.backup.RangeRestore;
@@ -57,7 +55,7 @@ import io.kvasir.proto.v1.TableState;
 import io.kvasir.routing.Caller;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
-import java.io.IOException;
+import io.kvasir.testkit.simulation.Simulation;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +86,10 @@ public final class BackupRun extends TransactionScenario {
     private static final int WORK_PAUSE_MS_MAX = 2_000;
     private static final int DELAY_MS_MAX = 4;
     private static final int CLOCK_ERROR_MS = 2_000;
+
+    /// How much older than an accepted restore time its oldest unarchived change can be.
+    private static final Duration UNARCHIVED_MAX = Duration.ofMinutes(2).plusMillis(CLOCK_ERROR_MS);
+
     private static final Duration RULES_PAUSE_MAX = Duration.ofMillis(300);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(13);
     private static final RouterFaults ROUTER_FAULTS =
@@ -100,11 +102,11 @@ public final class BackupRun extends TransactionScenario {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Restored(RestorePoint point, Map<Bytes, List<Long>> items) {
+    private record Restored(RestorePoint point, Map<Bytes, Item> items) {
         void put(ByteString key, ByteString item) {
             items.put(
                     range(point.getTable()).start().concat(ItemCodec.fromWire(key)),
-                    TransactingClient.values(ItemCodec.fromBytes(item)));
+                    ItemCodec.fromBytes(item));
         }
     }
 
@@ -113,6 +115,7 @@ public final class BackupRun extends TransactionScenario {
     private final BackupContext context;
     private final BackupStore store;
     private final RestorePoints points;
+    private final BackupWorker worker;
     private final List<Backup> backups = new ArrayList<>();
     private final List<Restored> restores = new ArrayList<>();
     private final Map<Integer, Restored> filling = new TreeMap<>();
@@ -123,7 +126,7 @@ public final class BackupRun extends TransactionScenario {
 
     public BackupRun(Seed seed) {
         super(
-                seed,
+                new Clocks(new Simulation(seed)),
                 ROUTER_FAULTS,
                 TABLES.stream()
                         .flatMap(table ->
@@ -150,6 +153,7 @@ public final class BackupRun extends TransactionScenario {
                         Duration.ofMillis(500),
                         _ -> 1 + random.nextInt(PARTS_MAX));
         points = new RestorePoints(context);
+        worker = new BackupWorker(context, simulation, violations::add);
     }
 
     private static Table table(int keyspace) {
@@ -292,6 +296,9 @@ public final class BackupRun extends TransactionScenario {
         if (chance(0.5)) {
             putOrDelete();
             simulation.runFor(TIMEOUT);
+            // No worker runs before the idle hours, so this restore may fall into a gap.
+            RestoreSource latest = RestoreSource.newBuilder().setTable(RECOVERED.getName()).build();
+            attempt(() -> startRestoreJob(points.resolve(latest)));
         }
         clocks.skip(Duration.ofHours(random.nextInt(2, 21)));
     }
@@ -380,18 +387,8 @@ public final class BackupRun extends TransactionScenario {
     private void work() {
         for (Job job : context.jobs().due()) {
             JobHandler handler =
-                    switch (job.kind()) {
-                        case BackupJob.KIND -> new BackupJob(context);
-                        case RecoveryJob.KIND -> new RecoveryJob(context);
-                        case IdleRecoveryJob.KIND -> new IdleRecoveryJob(context);
-                        case RangeRestore.KIND -> new RangeRestore(context);
-                        case RESTORE -> this::superviseRestore;
-                        default -> new CaptureJobs(context);
-                    };
-            attempt(() ->
-                    context.jobs()
-                            .acquire(job)
-                            .ifPresent(lease -> lease.run(_ -> quietly(handler, lease))));
+                    job.kind().equals(RESTORE) ? this::superviseRestore : worker.handler(job);
+            attempt(() -> worker.run(job, handler));
         }
         pause(WORK_PAUSE_MS_MAX);
     }
@@ -407,28 +404,29 @@ public final class BackupRun extends TransactionScenario {
                             filling.get(keyspace).point(),
                             keyspace,
                             1 + keyspace % PARTS_MAX);
-            if (!parts.failure().isEmpty() && filling.containsKey(keyspace)) {
-                violations.add("a restore failed: " + parts.failure());
-            } else if (!parts.isComplete()) {
+            if (parts.failure().isEmpty() && !parts.isComplete()) {
                 return parts.again();
             }
-            Optional.ofNullable(filling.remove(keyspace)).ifPresent(restores::add);
+            // Another worker may have ended the restore meanwhile.
+            Restored ended = filling.remove(keyspace);
+            if (ended != null && parts.isComplete()) {
+                restores.add(ended);
+            } else if (ended != null) {
+                judgeFailedRestore(ended.point(), parts.failure());
+            }
         }
         ranges.parts().delete(lease);
         return JobResult.DELETED;
     }
 
-    /// Retries after injected failures without logging them, and reports all others.
-    private JobResult quietly(JobHandler handler, Lease lease)
-            throws IOException, InterruptedException {
-        try {
-            return handler.run(lease);
-        } catch (UncheckedIOException | RequestFailedException | LeaseLostException e) {
-            simulation.trace("a job is retried");
-        } catch (RuntimeException e) {
-            violations.add("job " + lease.job() + " threw " + e);
+    /// A restore may fail only if an outage outlasted the changes that it needs, and must say so.
+    private void judgeFailedRestore(RestorePoint point, String error) {
+        simulation.count("a restore fails");
+        long ageMs = clocks.now().toEpochMilli() - Versions.millis(point.getVersion());
+        if (!error.contains("has a gap")
+                || ageMs < SimulatedTables.RETENTION.minus(UNARCHIVED_MAX).toMillis()) {
+            violations.add("a restore failed after " + ageMs + " ms: " + error);
         }
-        return JobResult.again(Duration.ZERO);
     }
 
     private void workUntil(String goal, BooleanSupplier isReached) {
@@ -486,15 +484,19 @@ public final class BackupRun extends TransactionScenario {
         restore(wanted);
     }
 
+    private void startRestoreJob(RestorePoint point) {
+        filling.put(++fills, new Restored(point, new TreeMap<>()));
+        context.jobs().create(RESTORE, Integer.toString(fills), point);
+    }
+
     /// Starts jobs that restore a state, or reads it in several pieces as resumed jobs do.
     private RestorePoint restore(RestoreSource.Builder wanted) {
         RestorePoint point = points.resolve(wanted.build());
-        Restored restored = new Restored(point, new TreeMap<>());
         if (chance(0.4)) {
-            filling.put(++fills, restored);
-            context.jobs().create(RESTORE, Integer.toString(fills), point);
+            startRestoreJob(point);
             return point;
         }
+        Restored restored = new Restored(point, new TreeMap<>());
         KeySelection rest = KeySelection.ALL;
         for (boolean hasMore = true; hasMore; ) {
             try (Cursor<ArchiveRecord> cursor = points.items(point, rest)) {
@@ -504,6 +506,11 @@ public final class BackupRun extends TransactionScenario {
                     restored.put(item.getKey(), item.getItem());
                 }
                 hasMore = cursor.hasNext();
+            } catch (RequestFailedException e) {
+                if (e.code() == ErrorCode.INVALID_RESTORE_TIME) {
+                    judgeFailedRestore(point, e.failure().message());
+                }
+                throw e;
             }
         }
         simulation.trace("restored " + point.getVersion() + " " + restored.items().values());

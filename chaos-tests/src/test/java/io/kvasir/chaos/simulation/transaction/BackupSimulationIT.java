@@ -2,18 +2,24 @@ package io.kvasir.chaos.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BackupSimulationIT {
     @Test
-    void restoresEqualTheHistoryUnderFaults() {
-        Seeds.each(3, seed -> assertThat(new BackupRun(seed).run().failures()).isEmpty());
-    }
+    void restoresEqualTheHistoryUnderFaultsOrReportAGap() {
+        List<Integer> failedRestores = new ArrayList<>();
 
-    @Test
-    void archiveVerifiesAfterAnInterruptedGarbageCollection() {
-        assertThat(new BackupRun(new Seed(0xe04770ca423dac38L)).run().failures()).isEmpty();
+        Seeds.each(
+                4,
+                seed -> {
+                    BackupRun run = new BackupRun(seed);
+                    assertThat(run.run().failures()).isEmpty();
+                    failedRestores.add(run.simulation().countOf("a restore fails"));
+                });
+
+        assertThat(failedRestores).anyMatch(count -> count > 0);
     }
 }

@@ -20,6 +20,7 @@ import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The records that a split or a merge leaves behind because they do not sort in item order: change
 /// records, expiry index entries, and local index pointers of item collections that were cut. Those
@@ -57,6 +58,22 @@ public final class StrayEntries {
         return BY_TIME.stream()
                 .flatMap(space -> KeyRanges.foreignTables(owned).stream().map(space::range))
                 .toList();
+    }
+
+    /// Returns the store key ranges of the pointers of all item collections that have no key in a
+    /// range. A split or an abandoned merge leaves those of the collection that its far end cuts.
+    public static List<KeyRange> ofForeignCollections(KeyRange owned) {
+        return KeyRanges.beyond(ItemCollections.around(owned)).stream()
+                .map(Space.LOCAL_INDEX::range)
+                .toList();
+    }
+
+    /// Whether a range's end cuts an item collection that its start does not cut.
+    public static boolean endCutsAnotherCollection(KeyRange range) {
+        return Optional.ofNullable(range.end())
+                .map(ItemCollections::cutBy)
+                .filter(cut -> !cut.equals(ItemCollections.cutBy(range.start())))
+                .isPresent();
     }
 
     /// Returns the store key ranges in which strays and valid records are interleaved.
