@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 /// merge. Features share the change log, the versions and the code of splits and merges, so some
 /// faults show only in a combination, such as an index on a table whose stream retains its changes.
 ///
-/// The seed chooses a [Mix]. Each feature of each table adds a [Workload]. A run has several
+/// The seed chooses a [Mix]. Each feature of each table adds a [FeatureWorkload]. A run has several
 /// rounds:
 ///
 /// 1. Clients write and read, faults are injected, and tables get further features.
@@ -72,9 +72,9 @@ public class FeatureRun extends TransactionScenario {
     final Mix mix;
     final List<SimulatedTable> tables;
     private final ClusterClocks clusterClocks;
-    final Findings findings = new Findings();
+    final RunFindings findings = new RunFindings();
     final Feeds feeds = new Feeds(this);
-    private final List<Workload> workloads = new ArrayList<>();
+    private final List<FeatureWorkload> workloads = new ArrayList<>();
     private final Deque<Runnable> alterations = new ArrayDeque<>();
 
     /// @param required the features that every table must have
@@ -100,12 +100,12 @@ public class FeatureRun extends TransactionScenario {
 
     private static RouterFaults routerFaults(Mix mix) {
         return new RouterFaults(
-                mix.has(Fault.LOST_MESSAGES)
+                mix.has(SimulatedFault.LOST_MESSAGES)
                         ? new SimulatedNetwork.Faults(0.02, 0.005)
                         : SimulatedNetwork.Faults.NONE,
-                mix.has(Fault.DYING_ROUTERS) ? 0.02 : 0,
-                mix.has(Fault.THROTTLING) ? 0.2 : 0,
-                mix.has(Fault.THROTTLING) ? SWEEPS.toNanos() : 0);
+                mix.has(SimulatedFault.DYING_ROUTERS) ? 0.02 : 0,
+                mix.has(SimulatedFault.THROTTLING) ? 0.2 : 0,
+                mix.has(SimulatedFault.THROTTLING) ? SWEEPS.toNanos() : 0);
     }
 
     /// The keys of the items that transactions append to.
@@ -125,15 +125,17 @@ public class FeatureRun extends TransactionScenario {
                 .add(5, _ -> controlPlane.merge())
                 .add(2, _ -> Optional.ofNullable(alterations.poll()).ifPresent(Runnable::run))
                 .add(1, _ -> controlPlane.publishStaleMap())
-                .add(weight(Fault.CRASHES, 2), this::crashOrRestart)
-                .add(weight(Fault.ISOLATION, 1), nodes.cluster::isolate)
-                .add(weight(Fault.CRASHES, 1) + weight(Fault.ISOLATION, 2), _ -> nodes.heal())
-                .add(weight(Fault.ELECTIONS, 3), this::elect)
-                .add(weight(Fault.WRONG_MACHINE_CLOCK, 1), this::stepMachineClock)
-                .add(weight(Fault.WRONG_CLUSTER_TIME, 3), this::stepClusterTime);
+                .add(weight(SimulatedFault.CRASHES, 2), this::crashOrRestart)
+                .add(weight(SimulatedFault.ISOLATION, 1), nodes.cluster::isolate)
+                .add(
+                        weight(SimulatedFault.CRASHES, 1) + weight(SimulatedFault.ISOLATION, 2),
+                        _ -> nodes.heal())
+                .add(weight(SimulatedFault.ELECTIONS, 3), this::elect)
+                .add(weight(SimulatedFault.WRONG_MACHINE_CLOCK, 1), this::stepMachineClock)
+                .add(weight(SimulatedFault.WRONG_CLUSTER_TIME, 3), this::stepClusterTime);
     }
 
-    private int weight(Fault fault, int weight) {
+    private int weight(SimulatedFault fault, int weight) {
         return mix.has(fault) ? weight : 0;
     }
 
@@ -148,7 +150,7 @@ public class FeatureRun extends TransactionScenario {
 
     /// If both of a node's clocks were ahead, it would be right to let items expire early.
     private void stepMachineClock(String node) {
-        boolean isAhead = !mix.has(Fault.WRONG_CLUSTER_TIME) && chance(0.7);
+        boolean isAhead = !mix.has(SimulatedFault.WRONG_CLUSTER_TIME) && chance(0.7);
         clusterClocks.setMachineError(node, isAhead ? MACHINE_ERROR : MACHINE_ERROR.negated());
     }
 
@@ -161,10 +163,10 @@ public class FeatureRun extends TransactionScenario {
     @Override
     protected void start() {
         nodes.observeWrites(this::observe);
-        if (mix.has(Fault.COLD_DISKS)) {
+        if (mix.has(SimulatedFault.COLD_DISKS)) {
             nodes.haveColdDisks();
         }
-        if (mix.has(Fault.SLOW_MERGES)) {
+        if (mix.has(SimulatedFault.SLOW_MERGES)) {
             controlPlane.delayMerges(SLOW_MERGE);
         }
         start(/* upgrades= */ false);
@@ -179,7 +181,7 @@ public class FeatureRun extends TransactionScenario {
             simulation.runFor(TICK);
             awaitAllKeysServed();
         }
-        workloads.forEach(Workload::start);
+        workloads.forEach(FeatureWorkload::start);
     }
 
     private void addWorkloads(SimulatedTable table) {
@@ -251,7 +253,9 @@ public class FeatureRun extends TransactionScenario {
 
     @Override
     protected void sweepLeftovers() {
-        if (!isFaulty() || !mix.has(Fault.RARE_SWEEPS) || random.nextInt(RARE_SWEEPS_ONE_IN) == 0) {
+        if (!isFaulty()
+                || !mix.has(SimulatedFault.RARE_SWEEPS)
+                || random.nextInt(RARE_SWEEPS_ONE_IN) == 0) {
             super.sweepLeftovers();
         }
     }
@@ -292,7 +296,7 @@ public class FeatureRun extends TransactionScenario {
         while (round == ROUNDS - 1 && !alterations.isEmpty()) {
             alterations.remove().run();
         }
-        workloads.forEach(Workload::startRound);
+        workloads.forEach(FeatureWorkload::startRound);
     }
 
     @Override
@@ -301,7 +305,7 @@ public class FeatureRun extends TransactionScenario {
             startClients(CLIENTS, OPERATIONS);
         }
         pause(STEP_MS_MAX);
-        workloads.forEach(Workload::afterFault);
+        workloads.forEach(FeatureWorkload::afterFault);
     }
 
     @Override
@@ -326,8 +330,8 @@ public class FeatureRun extends TransactionScenario {
         controlPlane.publishStaleMap();
         simulation.runFor(REST);
         awaitAllKeysServed();
-        workloads.forEach(Workload::checkAtRest);
-        if (mix.has(Fault.IDLE_HOURS) && chance(0.5)) {
+        workloads.forEach(FeatureWorkload::checkAtRest);
+        if (mix.has(SimulatedFault.IDLE_HOURS) && chance(0.5)) {
             clocks.skip(Duration.ofHours(1 + random.nextInt(IDLE_HOURS_MAX)));
         }
     }
@@ -347,7 +351,7 @@ public class FeatureRun extends TransactionScenario {
 
     @Override
     protected void check(Map<String, Verdict> verdicts) {
-        workloads.forEach(Workload::checkHistory);
+        workloads.forEach(FeatureWorkload::checkHistory);
         verdicts.putAll(findings.verdicts());
         if (mix.has(Feature.TRANSACTIONS)) {
             verdicts.put("transactions", new TransactionCheck(this).verdict());

@@ -74,7 +74,7 @@ final class Feeds {
                         new SimulatedIndexPartitions(
                                 nodes,
                                 name,
-                                () -> run.isFaulty() && run.mix.has(Fault.FAULTY_FEEDS),
+                                () -> run.isFaulty() && run.mix.has(SimulatedFault.FAULTY_FEEDS),
                                 key -> paces.apply(key),
                                 this::checkReplay),
                         nodes.cluster.server(name).executor("feeds", TURN_DELAY_MAX),

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /// The creation of a table's global indexes, and their comparison with its items.
-final class GlobalIndexWorkload implements Workload {
+final class GlobalIndexWorkload implements FeatureWorkload {
     private final FeatureRun run;
     private final SimulatedTable table;
 

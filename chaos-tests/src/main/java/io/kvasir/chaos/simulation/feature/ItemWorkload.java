@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 
 /// The puts and deletes that every table gets, and the checkers of their versions and of the
 /// table's counts.
-final class ItemWorkload implements Workload {
+final class ItemWorkload implements FeatureWorkload {
     private static final List<Integer> KEY_COUNTS = List.of(20, 80, 300);
     private static final int PAUSE_MS_MIN = 20;
     private static final int PAUSE_MS_MAX = 200;
@@ -83,7 +83,7 @@ final class ItemWorkload implements Workload {
                 outcome -> {
                     if (outcome instanceof WriteOutcome.Done done
                             && change instanceof Change.Put
-                            && !run.mix.has(Fault.WRONG_CLUSTER_TIME)) {
+                            && !run.mix.has(SimulatedFault.WRONG_CLUSTER_TIME)) {
                         checkVersion(name, begunMs, HybridTime.millis(done.version()));
                     }
                 });

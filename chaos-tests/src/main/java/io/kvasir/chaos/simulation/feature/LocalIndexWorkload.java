@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /// The comparison of whole item collections with reads by their local index, through a router with
 /// a stale map.
-final class LocalIndexWorkload implements Workload {
+final class LocalIndexWorkload implements FeatureWorkload {
     private static final int COLLECTIONS_READ = 8;
 
     private final FeatureRun run;

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /// once, because one fault or workload often keeps another from reaching its rare states.
 ///
 /// @param tables the features of each table
-record Mix(List<Set<Feature>> tables, Set<Fault> faults) {
+record Mix(List<Set<Feature>> tables, Set<SimulatedFault> faults) {
     private static final int TABLES_MAX = 2;
 
     /// @param required the features that every table must have
@@ -23,7 +23,7 @@ record Mix(List<Set<Feature>> tables, Set<Fault> faults) {
             features.addAll(required);
             tables.add(features);
         }
-        return new Mix(tables, half(Fault.class, random));
+        return new Mix(tables, half(SimulatedFault.class, random));
     }
 
     private static <E extends Enum<E>> Set<E> half(Class<E> type, RandomGenerator random) {
@@ -32,7 +32,7 @@ record Mix(List<Set<Feature>> tables, Set<Fault> faults) {
         return some;
     }
 
-    boolean has(Fault fault) {
+    boolean has(SimulatedFault fault) {
         return faults.contains(fault);
     }
 

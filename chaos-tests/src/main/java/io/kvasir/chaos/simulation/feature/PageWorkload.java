@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 
 /// Inserts into an item collection, and readers that page through all of it with stale maps. They
 /// must neither skip nor repeat an item.
-final class PageWorkload implements Workload {
+final class PageWorkload implements FeatureWorkload {
     private static final String CHECKER = "page-completeness";
     private static final String COLLECTION = "pages";
     private static final String ATTRIBUTE = "page";

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 /// A client that writes its own items, and reads one of the table's indexes with strong consistency
 /// after each write. The index must show the current state of all these items, in its order. An
 /// item whose write has an unknown outcome is no longer used.
-final class Prober implements Workload {
+final class Prober implements FeatureWorkload {
     private static final Duration PAUSE_MAX = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final int ITEMS = 6;

@@ -42,7 +42,7 @@ import java.util.TreeMap;
 
 /// The continuous archiving of a table by the real jobs, and restores of random moments. Each must
 /// equal the history of the items at its version.
-final class RecoveryWorkload implements Workload {
+final class RecoveryWorkload implements FeatureWorkload {
     private static final String CHECKER = "restores";
     private static final String ARCHIVE = "archive";
     private static final int OBJECT_BYTES = 4_000;

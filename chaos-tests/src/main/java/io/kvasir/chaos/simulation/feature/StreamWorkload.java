@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A table's stream, whose reader must receive each change exactly once, in order for each item.
-final class StreamWorkload implements Workload {
+final class StreamWorkload implements FeatureWorkload {
     /// Short enough for idle hours to trim the stream.
     private static final int RETENTION_HOURS = 1;
 

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /// Items that are repeatedly written with past and future expiration times. None may be deleted
 /// early, whatever one clock says, and none may outlast a rest.
-final class TtlWorkload implements Workload {
+final class TtlWorkload implements FeatureWorkload {
     private static final int TTL_SECONDS_MAX = 8;
 
     /// The time after the last write at which every item that expires must be gone.

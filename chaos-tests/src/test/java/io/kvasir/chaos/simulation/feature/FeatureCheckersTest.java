@@ -50,7 +50,10 @@ class FeatureCheckersTest {
 
     @Test
     void detectsStrongReadsAndSearchesThatDoNotWaitForTheIndex() {
-        Mix mix = new Mix(List.of(Set.of(Feature.GLOBAL_INDEXES)), Set.of(Fault.FAULTY_FEEDS));
+        Mix mix =
+                new Mix(
+                        List.of(Set.of(Feature.GLOBAL_INDEXES)),
+                        Set.of(SimulatedFault.FAULTY_FEEDS));
         FeatureRun run =
                 new FeatureRun(SEED, mix) {
                     @Override

@@ -16,7 +16,7 @@ class FeatureSimulationIT {
     /// Also fails if these seeds no longer give some checker anything to check.
     @Test
     void everyCheckerHoldsForRandomFeaturesAndFaults() {
-        Findings all = new Findings();
+        RunFindings all = new RunFindings();
 
         Seeds.each(
                 SEEDS,
@@ -47,7 +47,8 @@ class FeatureSimulationIT {
 
     @Test
     void sameSeedGivesSameRunWithAllFeaturesAndFaults() {
-        Mix all = new Mix(List.of(EnumSet.allOf(Feature.class)), EnumSet.allOf(Fault.class));
+        Mix all =
+                new Mix(List.of(EnumSet.allOf(Feature.class)), EnumSet.allOf(SimulatedFault.class));
 
         RunResult first = new FeatureRun(new Seed(1), all).run();
 

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.simulation.feature;
 
 /// An optional fault of a run. Partitions split and merge in every run.
-enum Fault {
+enum SimulatedFault {
     CRASHES,
     /// A node is cut off from the others.
     ISOLATION,

@@ -1,7 +1,7 @@
 package io.kvasir.chaos.simulation.feature;
 
-/// The clients and checkers of one feature of one table. They report to the run's [Findings].
-interface Workload {
+/// The clients and checkers of one feature of one table. They report to the run's [RunFindings].
+interface FeatureWorkload {
     /// Starts the clients, which write only while faults are injected.
     default void start() {}
 

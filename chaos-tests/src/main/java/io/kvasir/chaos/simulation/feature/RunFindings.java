@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /// The verdicts of a run's checkers, added up over its tables and rounds.
-final class Findings {
+final class RunFindings {
     private final SequencedMap<String, Verdict> verdicts = new LinkedHashMap<>();
 
     /// Keeps a checker's first verdict that does not hold.
     void add(String checker, Verdict verdict) {
-        verdicts.merge(checker, verdict, Findings::sum);
+        verdicts.merge(checker, verdict, RunFindings::sum);
     }
 
     /// Records one check.
