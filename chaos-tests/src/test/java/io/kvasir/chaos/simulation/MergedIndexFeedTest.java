@@ -2,10 +2,11 @@ package io.kvasir.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.chaos.simulation.SimulatedIndexPartitions.Pace;
 import io.kvasir.chaos.simulation.cluster.ClusterScenario;
 import io.kvasir.chaos.simulation.cluster.ReplicaComparison;
 import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
+import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions;
+import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions.Pace;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;

@@ -1,7 +1,8 @@
 package io.kvasir.chaos.simulation.feature;
 
+import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions;
+import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions.Pace;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
-import io.kvasir.chaos.simulation.feature.SimulatedIndexPartitions.Pace;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
@@ -68,15 +69,17 @@ final class Feeds {
             return known.feeder;
         }
         SimulatedNodes nodes = run.nodes();
+        SimulatedIndexPartitions partitions =
+                new SimulatedIndexPartitions(
+                        nodes,
+                        name,
+                        () -> run.isFaulty() && run.mix.has(SimulatedFault.FAULTY_FEEDS),
+                        key -> paces.apply(key));
+        partitions.observe(this::checkReplay);
         IndexFeeder feeder =
                 new IndexFeeder(
                         replicas,
-                        new SimulatedIndexPartitions(
-                                nodes,
-                                name,
-                                () -> run.isFaulty() && run.mix.has(SimulatedFault.FAULTY_FEEDS),
-                                key -> paces.apply(key),
-                                this::checkReplay),
+                        partitions,
                         nodes.cluster.server(name).executor("feeds", TURN_DELAY_MAX),
                         nodes.simulation::nanoTime,
                         () -> 0,

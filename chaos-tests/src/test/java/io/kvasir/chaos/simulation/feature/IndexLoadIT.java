@@ -3,7 +3,7 @@ package io.kvasir.chaos.simulation.feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
-import io.kvasir.chaos.simulation.feature.SimulatedIndexPartitions.Pace;
+import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions.Pace;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.Index;

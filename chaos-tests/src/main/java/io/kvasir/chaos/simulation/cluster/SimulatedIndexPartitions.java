@@ -1,6 +1,5 @@
-package io.kvasir.chaos.simulation.feature;
+package io.kvasir.chaos.simulation.cluster;
 
-import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.partition.Partition;
@@ -26,7 +25,7 @@ import java.util.random.RandomGenerator;
 /// The transport from one node to the partitions of global secondary indexes. Its map is usually
 /// stale, and its network drops steps, duplicates them and delays them for seconds, regardless of
 /// what happens to the sending node.
-final class SimulatedIndexPartitions implements IndexPartitions {
+public final class SimulatedIndexPartitions implements IndexPartitions {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration QUICK = Duration.ofMillis(4);
     private static final Duration LATE = Duration.ofSeconds(6);
@@ -34,7 +33,7 @@ final class SimulatedIndexPartitions implements IndexPartitions {
     private static final Duration SLOW = Duration.ofMillis(450);
 
     /// The speed at which a partition processes steps.
-    enum Pace {
+    public enum Pace {
         USUAL,
         /// Responds just before the timeout.
         SLOW,
@@ -46,23 +45,25 @@ final class SimulatedIndexPartitions implements IndexPartitions {
     private final RandomGenerator random;
     private final BooleanSupplier rough;
     private final Function<Bytes, Pace> paces;
-    private final Consumer<FeedStep> observer;
+    private Consumer<FeedStep> observer = _ -> {};
     private List<Partition> known = List.of();
 
     /// @param rough whether network faults are still enabled
     /// @param paces the current pace of the partition that holds a key
-    /// @param observer receives each step that is sent
-    SimulatedIndexPartitions(
+    public SimulatedIndexPartitions(
             SimulatedNodes nodes,
             String sender,
             BooleanSupplier rough,
-            Function<Bytes, Pace> paces,
-            Consumer<FeedStep> observer) {
-        this.observer = observer;
+            Function<Bytes, Pace> paces) {
         this.nodes = nodes;
         this.paces = paces;
         this.rough = rough;
         this.random = nodes.simulation.random("feeds of " + sender);
+    }
+
+    /// Reports each step that is sent.
+    public void observe(Consumer<FeedStep> newObserver) {
+        observer = newObserver;
     }
 
     private void look() {
