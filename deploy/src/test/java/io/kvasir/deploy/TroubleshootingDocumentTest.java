@@ -2,7 +2,7 @@ package io.kvasir.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.control.verdict.Warning;
+import io.kvasir.control.health.Warning;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
