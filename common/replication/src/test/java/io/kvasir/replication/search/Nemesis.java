@@ -32,6 +32,13 @@ final class Nemesis {
     private static final List<String> FILES =
             List.of("", "store", "raft-meta", ".conf", "/group", ".removed", "/log_");
 
+    private static final List<DiskPressure> PRESSURES =
+            List.of(
+                    DiskPressure.TIGHT,
+                    DiskPressure.FULL,
+                    DiskPressure.LOW,
+                    DiskPressure.EXHAUSTED);
+
     private final List<Server> servers;
     private final Network network;
     private final Journal journal;
@@ -76,24 +83,18 @@ final class Nemesis {
         switch (fault) {
             case CUT_LINK ->
                     cut(server, servers.get(random.nextInt(servers.size())), random.nextBoolean());
-            case ISOLATE -> {
-                boolean both = random.nextInt(3) > 0;
-                servers.forEach(other -> cut(other, server, both));
-            }
+            case ISOLATE -> isolate(server);
             case SCRAMBLE_LINKS -> scrambleLinks();
             case CRASH -> server.crash();
-            case CRASH_AT_WRITE ->
-                    server.disk.crashAfter(
-                            FILES.get(random.nextInt(FILES.size())), random.nextInt(12));
-            case SLOW_DISK -> server.disk.syncMillisMax = 1 + random.nextInt(timeoutMillis / 3);
-            case LOW_DISK ->
-                    server.disk.pressure =
-                            DiskPressure.values()[
-                                    1 + random.nextInt(DiskPressure.values().length - 1)];
-            case FULL_DISK -> {
-                server.downMillis += 3 * timeoutMillis;
-                server.disk.rejectsWrites = true;
+            case CRASH_AT_WRITE -> {
+                String part = FILES.get(random.nextInt(FILES.size()));
+                servers.stream()
+                        .filter(each -> each == server || random.nextBoolean())
+                        .forEach(each -> each.disk.crashAfter(part, random.nextInt(10)));
             }
+            case SLOW_DISK -> server.disk.syncMillisMax = 1 + random.nextInt(timeoutMillis / 3);
+            case LOW_DISK -> server.disk.pressure = PRESSURES.get(random.nextInt(PRESSURES.size()));
+            case FULL_DISK -> server.disk.rejectsWrites = true;
             case SLOW_SNAPSHOTS -> server.transferMillisMax = 10 * timeoutMillis;
             case FAILING_SNAPSHOTS -> server.transfersFail = true;
             case PAUSE_AT_PROBE -> {}
@@ -104,6 +105,19 @@ final class Nemesis {
         network.set(from.number, to.number, link());
         if (both) {
             network.set(to.number, from.number, link());
+        }
+    }
+
+    /// Stalls everything that the server receives, or sends, or both.
+    private void isolate(Server server) {
+        int directions = random.nextInt(6);
+        for (Server other : servers) {
+            if (directions != 0) {
+                network.set(other.number, server.number, Network.Link.stallingAfter(0));
+            }
+            if (directions != 1) {
+                network.set(server.number, other.number, Network.Link.stallingAfter(0));
+            }
         }
     }
 

@@ -21,6 +21,9 @@ final class Operator {
     private final List<Server> servers;
     private final RandomGenerator random;
 
+    /// The size at which the group shrinks again. Small groups have rare states of their own.
+    private final int membersMax;
+
     /// The leader that serves the current step, its members, and its confirmed position.
     private Replica leader;
 
@@ -31,6 +34,7 @@ final class Operator {
         this.group = group;
         this.servers = servers;
         this.random = random;
+        this.membersMax = random.nextInt(2, servers.size() + 1);
     }
 
     void step() throws InterruptedException {
@@ -48,7 +52,13 @@ final class Operator {
         Server outsider = members.contains(any.member) ? null : any;
         boolean isFollower = !member.member.replica().equals(leader.id());
         switch (random.nextInt(12)) {
-            case 0, 1, 2, 3 -> add(outsider, null);
+            case 0, 1, 2, 3 -> {
+                if (members.size() < membersMax) {
+                    add(outsider, null);
+                } else {
+                    change(isFollower ? member : null, null);
+                }
+            }
             case 4, 5 -> change(isFollower ? member : null, null);
             case 6 -> add(members.size() >= 3 ? outsider : null, isFollower ? member : null);
             case 7, 8 -> transfer(member);

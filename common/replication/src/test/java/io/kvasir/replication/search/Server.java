@@ -204,9 +204,8 @@ final class Server {
         });
     }
 
-    /// @return false if the server was down, or crashed meanwhile
-    boolean remove(Group group) {
-        return change(process -> {
+    void remove(Group group) {
+        change(process -> {
             Replica replica = process.replicas.remove(group.id);
             if (replica != null) {
                 replica.removed = true;
@@ -216,19 +215,18 @@ final class Server {
         });
     }
 
-    private boolean change(Consumer<Incarnation> change) {
+    /// Does nothing while the server is down.
+    private void change(Consumer<Incarnation> change) {
         lifeCycle.lock();
-        Incarnation process = current;
         try {
             if (isReady()) {
-                change.accept(process);
+                change.accept(current);
             }
         } catch (RuntimeException e) {
-            process.failed("it cannot create or remove a replica", e);
+            current.failed("it cannot create or remove a replica", e);
         } finally {
             lifeCycle.unlock();
         }
-        return process.ready && process.isAlive();
     }
 
     void heal() {

@@ -95,8 +95,10 @@ final class Trial {
                     .withSegmentBytes(512 << own.nextInt(6))
                     .withFlush(
                             new RatisConfig.Flush(
-                                    1 + own.nextInt(30), 1 << 20, Duration.ofHours(1)))
-                    .withKept(new RatisConfig.Retention(1L << own.nextInt(9), 1 << 20))
+                                    1 << own.nextInt(6), 1 << 20, Duration.ofHours(1)))
+                    .withKept(
+                            new RatisConfig.Retention(
+                                    own.nextBoolean() ? 1 : 1L << own.nextInt(9), 1 << 20))
                     .withInstalls(2, Duration.ofMillis(20))
                     .withStallTimeout(timeout.multipliedBy(8))
                     .withAppendWait(timeout.multipliedBy(4))
