@@ -2,6 +2,7 @@ package io.kvasir.chaos.simulation.feature;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.kvasir.chaos.simulation.cluster.ShardReader;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.node.partition.stream.StreamRule;

@@ -1,7 +1,6 @@
-package io.kvasir.chaos.simulation.feature;
+package io.kvasir.chaos.simulation.cluster;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
@@ -31,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// A stream consumer that reads from the beginning, shard by shard and parents first, from any
 /// available replica. It checks that each change starts from the item state that the previous
 /// change produced.
-final class ShardReader {
-    static final int STREAM = 1;
+public final class ShardReader {
+    public static final int STREAM = 1;
     private static final Duration PAUSE_MAX = Duration.ofMillis(300);
     private static final int LIMIT_MAX = 20;
 
@@ -49,7 +48,7 @@ final class ShardReader {
     private final List<String> wrong = new ArrayList<>();
 
     /// @param serving the replicas that consider themselves leaders of serving partitions
-    ShardReader(
+    public ShardReader(
             SimulatedNodes nodes,
             KeyspaceId table,
             Supplier<List<Replica>> serving,
@@ -60,7 +59,7 @@ final class ShardReader {
         this.random = random;
     }
 
-    void start() {
+    public void start() {
         nodes.simulation.scheduleNanos(
                 random.nextLong(PAUSE_MAX.toNanos()),
                 () -> {
@@ -70,11 +69,11 @@ final class ShardReader {
     }
 
     /// The items that result from the changes read so far.
-    SequencedMap<Bytes, ByteString> items() {
+    public SequencedMap<Bytes, ByteString> items() {
         return items;
     }
 
-    List<String> wrong() {
+    public List<String> wrong() {
         return wrong;
     }
 
