@@ -24,8 +24,7 @@ final class LoadEvaluator {
     private LoadEvaluator() {}
 
     static Commands.Result evaluate(LoadCommand load, EvaluationContext context) {
-        LockRecord lock =
-                context.locks() ? TransactionEvaluator.lock(load.key(), context.view()) : null;
+        LockRecord lock = TransactionEvaluator.lock(load.key(), context);
         if (lock != null) {
             return new Commands.Result(
                     new WriteOutcome.Conflicted(lock.transaction(), lock.ageMs(context.nowMs())),

@@ -82,8 +82,12 @@ public final class TransactionEvaluator {
         };
     }
 
-    /// Returns the lock on an item, or null if it has none.
-    public static @Nullable LockRecord lock(
+    /// Returns the lock on an item, or null. Looks nothing up in a partition without locks.
+    static @Nullable LockRecord lock(Bytes globalKey, EvaluationContext context) {
+        return context.locks() ? lock(globalKey, context.view()) : null;
+    }
+
+    private static @Nullable LockRecord lock(
             Bytes globalKey, Function<Bytes, @Nullable Bytes> view) {
         Bytes key = LockRecord.key(globalKey);
         Bytes stored = view.apply(key);
@@ -130,7 +134,7 @@ public final class TransactionEvaluator {
         boolean accepted = true;
         for (Action action : actions) {
             ActionEvaluation each =
-                    evaluate(action, lock(action.command().key(), context.view()), context);
+                    evaluate(action, lock(action.command().key(), context), context);
             accepted &= each.result() instanceof ActionResult.Succeeded;
             results.add(each.result());
             mutations.addAll(each.mutations());
@@ -147,7 +151,7 @@ public final class TransactionEvaluator {
         List<Mutation> locks = new ArrayList<>();
         boolean accepted = true;
         for (Action action : prepare.actions()) {
-            LockRecord existing = lock(action.command().key(), context.view());
+            LockRecord existing = lock(action.command().key(), context);
             if (existing != null && existing.transaction().equals(prepare.transaction())) {
                 results.add(
                         new ActionResult.Succeeded(

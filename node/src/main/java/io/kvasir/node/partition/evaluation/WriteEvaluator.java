@@ -90,8 +90,7 @@ public final class WriteEvaluator {
     }
 
     private static Evaluation unlessLocked(WriteCommand command, EvaluationContext context) {
-        LockRecord lock =
-                context.locks() ? TransactionEvaluator.lock(command.key(), context.view()) : null;
+        LockRecord lock = TransactionEvaluator.lock(command.key(), context);
         return lock == null
                 ? change(command, context)
                 : new Evaluation(

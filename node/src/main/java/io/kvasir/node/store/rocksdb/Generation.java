@@ -18,7 +18,10 @@ final class Generation {
     /// Whether one of its files is known to be corrupt.
     volatile boolean damaged;
 
-    Generation(int number, ColumnFamilyHandle handle) {
+    final BaseLevelSize baseLevel;
+
+    Generation(int number, ColumnFamilyHandle handle, RocksOptions options) {
+        this.baseLevel = new BaseLevelSize(options.columnFamily.maxBytesForLevelBase());
         this.number = number;
         this.handle = handle;
     }

@@ -242,7 +242,7 @@ public final class RocksNodeStore implements NodeStore {
             if (name == null) {
                 continue;
             }
-            Generation found = new Generation(name.generation(), handles.get(i));
+            Generation found = new Generation(name.generation(), handles.get(i), options);
             Generation other = chosen.get(name.partition());
             Generation kept = other == null ? found : better(found, other);
             if (other != null) {
@@ -295,7 +295,7 @@ public final class RocksNodeStore implements NodeStore {
         try {
             List<ColumnFamilyHandle> handles = database.createColumnFamilies(families);
             for (int i = 0; i < missing.size(); i++) {
-                prepared.put(missing.get(i), new Generation(0, handles.get(i)));
+                prepared.put(missing.get(i), new Generation(0, handles.get(i), options));
             }
         } catch (RocksDBException e) {
             throw new StoreException("cannot create the stores of partitions " + missing, e);
@@ -359,7 +359,8 @@ public final class RocksNodeStore implements NodeStore {
             return new Generation(
                     0,
                     database.createColumnFamilyWithImport(
-                            new ColumnFamilyDescriptor(name, options.columnFamily), move, files));
+                            new ColumnFamilyDescriptor(name, options.columnFamily), move, files),
+                    options);
         } catch (RocksDBException e) {
             String message = "cannot import the cloned store of " + partition;
             throw CorruptSstLog.isCorruption(e)
@@ -401,7 +402,8 @@ public final class RocksNodeStore implements NodeStore {
             return new Generation(
                     number,
                     database.createColumnFamily(
-                            new ColumnFamilyDescriptor(name, options.columnFamily)));
+                            new ColumnFamilyDescriptor(name, options.columnFamily)),
+                    options);
         } catch (RocksDBException e) {
             throw new StoreException("cannot create the store of partition " + partition, e);
         }

@@ -20,6 +20,7 @@ import io.kvasir.node.store.StoreScrub;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -40,10 +41,14 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.SstFileMetaData;
 import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The `PartitionStore` on one RocksDB column family.
 final class RocksPartitionStore implements PartitionStore {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksPartitionStore.class);
     private static final int BATCH_OVERHEAD_BYTES = 32;
 
     /// An artificial delay of lookups that miss the cache, with which benchmarks imitate a network
@@ -149,6 +154,10 @@ final class RocksPartitionStore implements PartitionStore {
 
     /// Uses `keyMayExist`, because `get` throws on a cache miss, which costs more than a read.
     private Lookup cached(Generation generation, Bytes key, ReadOptions options) {
+        if (Space.TOKEN.holds(key) || Space.TXN.holds(key)) {
+            // Nearly all such records are absent or recent, so one lookup in memory settles it.
+            return unlessEmpty(stored(generation, key, options));
+        }
         Holder<byte[]> value = new Holder<>();
         if (!database.keyMayExist(generation.handle(), options, key.array(), value)) {
             // `keyMayExist` also returns false for corrupt data, so confirm with `get`.
@@ -318,6 +327,7 @@ final class RocksPartitionStore implements PartitionStore {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             database.flush(options, generation.handle());
             errors.requireNone();
+            fitBaseLevel(generation);
         } catch (RocksDBException e) {
             if (!generation.isDropped()) {
                 throw failure("flush", e);
@@ -329,6 +339,36 @@ final class RocksPartitionStore implements PartitionStore {
             }
         } finally {
             generation.release();
+        }
+    }
+
+    private void fitBaseLevel(Generation generation) {
+        OptionalLong largestFile =
+                database
+                        .getColumnFamilyMetaData(generation.handle())
+                        .levels()
+                        .getFirst()
+                        .files()
+                        .stream()
+                        .mapToLong(SstFileMetaData::size)
+                        .max();
+        OptionalLong bytes =
+                largestFile.isEmpty()
+                        ? OptionalLong.empty()
+                        : generation.baseLevel.afterFlush(
+                                largestFile.getAsLong(), System.nanoTime());
+        try {
+            if (bytes.isPresent()) {
+                database.setOptions(
+                        generation.handle(),
+                        MutableColumnFamilyOptions.builder()
+                                .setMaxBytesForLevelBase(bytes.getAsLong())
+                                .build());
+            }
+        } catch (RocksDBException e) {
+            // The flush has succeeded, and nothing reads the file of options that a full disk
+            // rejects.
+            LOG.debug("cannot save the options of partition {}", partition, e);
         }
     }
 

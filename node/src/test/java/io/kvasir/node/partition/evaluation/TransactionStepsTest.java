@@ -229,6 +229,27 @@ class TransactionStepsTest {
                         .mutations());
     }
 
+    @Test
+    void looksUpNoLockInAPartitionWithoutLocks() {
+        List<Bytes> lookups = new ArrayList<>();
+        var context =
+                new EvaluationContext(
+                        50,
+                        nowMs,
+                        key -> {
+                            lookups.add(key);
+                            return null;
+                        },
+                        false);
+        var actions = List.of(put("new", Optional.empty()));
+
+        TransactionEvaluator.evaluate(
+                new TransactionStep.Execute(id(1, "a"), 1, true, actions), context);
+        TransactionEvaluator.evaluate(new TransactionStep.Prepare(id(1, "b"), actions), context);
+
+        assertEquals(List.of(), lookups.stream().filter(LockRecord::isLockKey).toList());
+    }
+
     /// If one partition's clock is a day ahead, each partition assigns its own version.
     @Test
     void doesNotUseCommitVersionThatIsTooFarAhead() {

@@ -7,6 +7,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
@@ -119,7 +120,9 @@ class CacheEvictionTest {
         }
     }
 
+    /// Half of the keys are those of tokens, which the store looks up in another way.
     private static Bytes key(int number) {
-        return Bytes.utf8(Integer.toString(100_000 + number));
+        Space space = number < KEYS / 2 ? Space.ITEM : Space.TOKEN;
+        return space.key(Bytes.utf8(Integer.toString(100_000 + number)));
     }
 }
