@@ -1,6 +1,7 @@
 package io.kvasir.replication.search;
 
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
@@ -11,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.apache.ratis.server.RaftConfiguration;
 
 /// One Raft group of a trial, with its clients. They call every replica that believes that it
 /// leads, so a deposed leader gets every chance to acknowledge a write or serve a stale read.
@@ -121,8 +124,37 @@ final class Group {
                             if (leader.isAlive()) {
                                 Journal.count("writes: " + result.getClass().getSimpleName());
                                 ledger.ended(write, result);
+                                if (result instanceof AppendResult.Committed(var position, _)) {
+                                    requireSyncedByQuorum(leader, position.index());
+                                }
                             }
                         });
+    }
+
+    /// Nothing is acknowledged before a quorum has it on disk. Without this check, a violation
+    /// would show only if the right machines lost power in the next few milliseconds.
+    private void requireSyncedByQuorum(Replica leader, long index) {
+        Optional<RaftConfiguration> configuration =
+                leader.division()
+                        .map(each -> each.getRaftConf())
+                        // A later configuration need not be the one that has committed the entry.
+                        .filter(each -> each.getLogEntryIndex() < index);
+        if (configuration.isPresent()) {
+            Set<String> voters = Ledger.Voters.of(configuration.get()).current();
+            List<ReplicaId> behind =
+                    replicas().stream()
+                            .filter(each -> voters.contains(each.id().toString()))
+                            .filter(each -> each.hasNotSynced(index))
+                            .map(Replica::id)
+                            .toList();
+            journal.require(
+                    2 * behind.size() < voters.size(),
+                    "%s: entry %d was acknowledged before %s of %s had synced it",
+                    id,
+                    index,
+                    behind,
+                    voters);
+        }
     }
 
     /// A read sees every entry that any replica had applied when it began.

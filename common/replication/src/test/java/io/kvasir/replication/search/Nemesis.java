@@ -21,6 +21,7 @@ final class Nemesis {
         CRASH,
         CRASH_AT_WRITE,
         SLOW_DISK,
+        STALLED_DISK,
         LOW_DISK,
         FULL_DISK,
         SLOW_SNAPSHOTS,
@@ -93,6 +94,7 @@ final class Nemesis {
                         .forEach(each -> each.disk.crashAfter(part, random.nextInt(10)));
             }
             case SLOW_DISK -> server.disk.syncMillisMax = 1 + random.nextInt(timeoutMillis / 3);
+            case STALLED_DISK -> stallDisk(server);
             case LOW_DISK -> server.disk.pressure = PRESSURES.get(random.nextInt(PRESSURES.size()));
             case FULL_DISK -> server.disk.rejectsWrites = true;
             case SLOW_SNAPSHOTS -> server.transferMillisMax = 10 * timeoutMillis;
@@ -121,6 +123,15 @@ final class Nemesis {
         }
     }
 
+    /// Makes syncs outlast elections, and sometimes the connections that brought their entries.
+    private void stallDisk(Server server) {
+        server.disk.syncMillisMax = 5 * timeoutMillis;
+        if (random.nextBoolean()) {
+            servers.forEach(
+                    other -> network.set(other.number, server.number, Network.Link.flapping()));
+        }
+    }
+
     private void scrambleLinks() {
         network.heal();
         for (Server from : servers) {
@@ -134,6 +145,7 @@ final class Nemesis {
             case 1 -> Network.Link.slow(timeoutMillis / 2);
             // In the middle of whatever is being sent, such as a catch-up.
             case 2, 3 -> Network.Link.stallingAfter(random.nextInt(20_000));
+            case 4 -> Network.Link.flapping();
             default -> Network.Link.stallingAfter(0);
         };
     }

@@ -28,18 +28,23 @@ final class Network implements AutoCloseable {
     /// @param quota the bytes that still pass. After that, data waits as it does in TCP's buffers,
     ///   and arrives late when the link heals
     /// @param delayMillisMax the longest delay of a packet
-    /// @param resets whether connections are reset, as by a firewall
-    record Link(AtomicLong quota, int delayMillisMax, boolean resets) {
+    /// @param resetChance the probability that a packet resets its connection
+    record Link(AtomicLong quota, int delayMillisMax, double resetChance) {
         static Link stallingAfter(long bytes) {
-            return new Link(new AtomicLong(bytes), 0, false);
+            return new Link(new AtomicLong(bytes), 0, 0);
         }
 
         static Link slow(int delayMillisMax) {
-            return new Link(new AtomicLong(Long.MAX_VALUE), delayMillisMax, false);
+            return new Link(new AtomicLong(Long.MAX_VALUE), delayMillisMax, 0);
         }
 
         static Link resetting() {
-            return new Link(new AtomicLong(), 0, true);
+            return new Link(new AtomicLong(), 0, 1);
+        }
+
+        /// Connections break, but new ones succeed at once, so leaders repeat recent entries.
+        static Link flapping() {
+            return new Link(new AtomicLong(Long.MAX_VALUE), 0, 0.03);
         }
     }
 
@@ -180,7 +185,8 @@ final class Network implements AutoCloseable {
                 Link link = faulty.get(direction);
                 if (front.isClosed()
                         || (direction.from() != UNKNOWN && !ports.containsKey(direction.from()))
-                        || (link != null && link.resets())) {
+                        || (link != null
+                                && ThreadLocalRandom.current().nextDouble() < link.resetChance())) {
                     throw new IOException("reset");
                 }
                 if (link == null) {

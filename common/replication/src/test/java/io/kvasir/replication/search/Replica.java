@@ -63,6 +63,13 @@ final class Replica implements StateMachine {
         return process.isAlive() && !removed;
     }
 
+    /// False if that is unknown, as for a replica that has stopped.
+    boolean hasNotSynced(long index) {
+        return division().filter(each -> each.getRaftLog().getFlushIndex() < index).isPresent()
+                && appliedIndex() < index
+                && isAlive();
+    }
+
     long appliedIndex() {
         return state.position().index();
     }
