@@ -79,9 +79,10 @@ Grants(v, c, t) ==
          THEN ~Behind(Last(log[c]), Last(log[v]))
          ELSE log[v] # <<>> /\ Behind(Last(log[v]), Last(log[c]))
 
-\* ElectionTimer.startElection. Lost elections may have raised the term by any amount.
+\* ElectionTimer.startElection. Lost elections may have raised the term by any amount. A candidate
+\* need not be a member, but then its own vote does not count.
 Elect(c) ==
-    /\ c \in Config(c).new
+    /\ log[c] # <<>>
     /\ ~Behind(Last(log[c]), floor[c])
     /\ Len(log[c]) < MaxLog
     /\ \E t \in (term[c] + 1)..MaxTerm :

@@ -18,6 +18,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rare states in which a membership change, an election or a shutdown must still end.
 final class StuckGroupIT {
@@ -73,6 +75,40 @@ final class StuckGroupIT {
         assertThat(raftLog(leader).get(2).getConfigurationEntry().getOldPeersList()).hasSize(3);
         await().atMost(TestCluster.LONG)
                 .until(() -> cluster.leader().log.status().members().equals(remaining));
+    }
+
+    /// The leader has died, and the member that it was removing has the longest log. The others
+    /// need that member's vote, which it must deny.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatIsBeingRemovedLeadsIfNobodyElseCan(boolean hasFinalConfiguration) {
+        cluster = TestCluster.of(0, root);
+        TestCluster.Node staying = cluster.add("n1", "a");
+        TestCluster.Node leaving = cluster.add("n2", "a");
+        List<Member> remaining = List.of(staying.member());
+        List<Member> old = cluster.members();
+        var former = new ScriptedLeader(cluster.group, cluster.add("n3", "a").member(), 10);
+        LogEntryProto first = former.configuration(0, old, List.of());
+        LogEntryProto joint = former.configuration(1, remaining, old);
+        leaving.create(old);
+        former.append(
+                leaving,
+                LogPosition.NONE,
+                first,
+                joint,
+                former.write(2),
+                hasFinalConfiguration
+                        ? former.configuration(3, remaining, List.of())
+                        : former.configuration(3, remaining, old));
+        leaving.stop();
+        staying.create(old);
+        former.append(staying, LogPosition.NONE, first, joint);
+
+        leaving.restart();
+        await().atMost(TestCluster.LONG).until(staying::leads);
+
+        assertThat(staying.state.texts()).containsExactly("w2");
+        assertThat(staying.log.status().members()).isEqualTo(remaining);
     }
 
     @Test

@@ -59,7 +59,8 @@ final class Operator {
                     change(isFollower ? member : null, null);
                 }
             }
-            case 4, 5 -> change(isFollower ? member : null, null);
+            case 4 -> change(isFollower ? member : null, null);
+            case 5 -> change(members.size() > 1 ? member : null, null);
             case 6 -> add(members.size() >= 3 ? outsider : null, isFollower ? member : null);
             case 7, 8 -> transfer(member);
             case 9 -> leader.log.resign();

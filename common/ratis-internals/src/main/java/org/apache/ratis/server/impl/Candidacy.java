@@ -2,6 +2,7 @@ package org.apache.ratis.server.impl;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -39,8 +40,35 @@ final class Candidacy implements ServerInterface {
             if (ended) {
                 throw new IOException(replica.getMemberId() + " is no longer a candidate");
             }
-            return plain.initElection(phase);
+            ConfAndTerm election = plain.initElection(phase);
+            return new ConfAndTerm(withCandidate(election.getConf()), election.getTerm());
         }
+    }
+
+    /// Whether a replica that is being removed may have to lead once more. Until the removal has
+    /// committed, the others may need its vote, which it must deny if it has the longest log. It
+    /// then leads until the removal has committed, and stops.
+    static boolean mayBeNeeded(RaftServerImpl replica) {
+        RaftConfigurationImpl configuration = replica.getRaftConf();
+        return configuration.isTransitional()
+                ? configuration.containsInOldConf(replica.getId())
+                : configuration.getLogEntryIndex() > replica.getRaftLog().getLastCommittedIndex();
+    }
+
+    /// Ratis shuts down a candidate that is not among the new members. Such a candidate therefore
+    /// gets a joint configuration with the same quorums, in which the new members take the place of
+    /// the old ones.
+    private RaftConfigurationImpl withCandidate(RaftConfigurationImpl configuration) {
+        if (configuration.containsInConf(replica.getId()) || !mayBeNeeded(replica)) {
+            return configuration;
+        }
+        return RaftConfigurationImpl.newBuilder()
+                .setConf(
+                        configuration.isTransitional()
+                                ? configuration.getOldConf()
+                                : new PeerConfiguration(List.of(replica.getPeer())))
+                .setOldConf(configuration.getConf())
+                .build();
     }
 
     @Override

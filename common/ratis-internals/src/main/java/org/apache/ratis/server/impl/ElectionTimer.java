@@ -20,6 +20,9 @@ public final class ElectionTimer extends FollowerState {
     /// The leader contact after which the shortest timeout applies.
     private volatile @Nullable Timestamp hurriedAfter;
 
+    /// The leader contact after which a candidate with a shorter log has asked for a vote.
+    private volatile @Nullable Timestamp askedAfter;
+
     // Confined to the timer thread.
     private long lastTickNanos;
     private Timestamp lastContact;
@@ -52,10 +55,12 @@ public final class ElectionTimer extends FollowerState {
         }
     }
 
-    /// Shortens a follower's current timeout to the minimum. A message from its leader undoes that.
+    /// Records that a candidate with a shorter log has asked for a vote, which shortens a
+    /// follower's current timeout to the minimum. A message from its leader undoes that.
     static void hurry(RaftServerImpl replica) {
         if (replica.getRole().getFollowerState().orElse(null) instanceof ElectionTimer follower) {
             follower.hurriedAfter = follower.getLastRpcTime();
+            follower.askedAfter = follower.getLastRpcTime();
         }
     }
 
@@ -95,10 +100,14 @@ public final class ElectionTimer extends FollowerState {
         timeoutNanos = replica.getRandomElectionTimeout().toLong(TimeUnit.NANOSECONDS);
     }
 
-    /// Starts an election, with three exceptions. A replica that is being removed starts none:
-    /// Ratis would shut it down for that, although its vote may be needed until the change is
-    /// committed. Neither does a replica whose log is behind its tombstone, because a candidate
-    /// votes for itself. Nor does one that is installing a snapshot, because it could not lead.
+    private boolean isMember() {
+        return replica.getRaftConf().containsInConf(replica.getId());
+    }
+
+    /// Starts an election, with three exceptions. A replica that is being removed starts none,
+    /// unless it has had to deny its vote to a candidate, which may be unable to win without it. A
+    /// replica whose log is behind its tombstone starts none, because a candidate votes for itself.
+    /// Nor does one that is installing a snapshot, because it could not lead.
     ///
     /// @param last the last leader contact when the timeout was detected
     private void startElection(Timestamp last) {
@@ -106,7 +115,7 @@ public final class ElectionTimer extends FollowerState {
             if (replica.getRole().getFollowerState().orElse(null) == this
                     && getLastRpcTime() == last
                     && replica.getInfo().isFollower()
-                    && replica.getRaftConf().containsInConf(replica.getId())
+                    && (isMember() || (askedAfter == last && Candidacy.mayBeNeeded(replica)))
                     && replica.isRunning()
                     && !Roles.isReplacingState(replica)
                     && !Tombstones.inherited(replica)
