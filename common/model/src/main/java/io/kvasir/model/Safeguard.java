@@ -28,6 +28,8 @@ public enum Safeguard {
     APPEND_GATE,
     /// A replica that is added again keeps the term and the log position of the removed one.
     REPLICA_TOMBSTONE,
+    /// A new member votes before its leader has told it that it has caught up.
+    NEW_MEMBER_VOTE,
     /// A replica votes for a candidate that it does not know, if that has a longer log.
     UNKNOWN_CANDIDATE_VOTE,
     /// A replica resumes from an installed snapshot even if its leader sends no more notifications.

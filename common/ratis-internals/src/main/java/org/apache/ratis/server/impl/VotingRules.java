@@ -40,7 +40,8 @@ public final class VotingRules {
     ///
     /// @param threads the executor on which voting is enabled
     public static void tick(RaftServer.Division replica, Executor threads) {
-        if (replica.getInfo().getLifeCycleState() == State.STARTING) {
+        if (replica.getInfo().getLifeCycleState() == State.STARTING
+                && !Safeguard.NEW_MEMBER_VOTE.isOff()) {
             threads.execute(() -> enableVoting((RaftServerImpl) replica));
         }
     }
