@@ -11,10 +11,15 @@ import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.probe.Probe;
 import io.kvasir.replication.ratis.storage.ConfigurationFile;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,12 +28,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rare states in which a membership change, an election or a shutdown must still end.
 final class StuckGroupIT {
+    /// Ratis's hook for each append that a follower receives, with its previous entry.
+    private static final String APPEND_ENTRIES = "RaftServerImpl.appendEntries";
+
     @TempDir Path root;
     private TestCluster cluster;
 
     @AfterEach
     void close() {
         Probe.listen(null);
+        CodeInjectionForTesting.remove(APPEND_ENTRIES);
         cluster.close();
     }
 
@@ -109,6 +118,35 @@ final class StuckGroupIT {
 
         assertThat(staying.state.texts()).containsExactly("w2");
         assertThat(staying.log.status().members()).isEqualTo(remaining);
+    }
+
+    /// The follower may have other entries, from a first term that it has led itself. If it
+    /// committed one of them, it could never catch up.
+    @Test
+    void requestWithoutPreviousEntryCommitsOnlyItsOwnEntries() {
+        cluster = TestCluster.of(0, root);
+        TestCluster.Node first = cluster.add("n1", "a");
+        TestCluster.Node second = cluster.add("n2", "a");
+        TestCluster.Node late = cluster.add("n3", "a");
+        first.create(cluster.members());
+        second.create(cluster.members());
+        // More than one request can carry.
+        List<String> texts = Collections.nCopies(6, "x".repeat(400_000));
+        texts.forEach(cluster::write);
+        Queue<AppendEntriesRequestProto> requests = new ConcurrentLinkedQueue<>();
+        CodeInjectionForTesting.put(
+                APPEND_ENTRIES,
+                (_, _, arguments) ->
+                        arguments[0] == null
+                                && requests.add((AppendEntriesRequestProto) arguments[1]));
+
+        late.create(cluster.members());
+        cluster.awaitTexts(late, texts);
+
+        assertThat(requests)
+                .isNotEmpty()
+                .extracting(request -> request.getLeaderCommit() - request.getEntriesCount())
+                .allMatch(excess -> excess < 0);
     }
 
     @Test

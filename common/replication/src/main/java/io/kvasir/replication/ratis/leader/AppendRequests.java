@@ -12,6 +12,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /// A builder of one leadership's requests to one follower. Its AppendEntries equal Ratis's, except
@@ -80,6 +81,15 @@ final class AppendRequests {
                 leadership.newAppendEntriesRequestProto(follower, entries, previous, callId);
         addressed = request.getInitializing() ? null : request.getServerRequest();
         term = request.getLeaderTerm();
-        return request;
+        if (previous != null) {
+            return request;
+        }
+        // Without a previous entry, Ratis assumes that the follower's entry 0 matches, and lets it
+        // commit one entry more than the request has. That may be an earlier leader's.
+        long matching =
+                entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : entries.getLast().getIndex();
+        return request.toBuilder()
+                .setLeaderCommit(Math.min(request.getLeaderCommit(), matching))
+                .build();
     }
 }
