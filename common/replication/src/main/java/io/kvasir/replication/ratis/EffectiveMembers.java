@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.ratis.protocol.RaftPeer;
+import org.jspecify.annotations.Nullable;
 
 /// The members that a replica reports. A Raft configuration takes effect when it enters the log,
 /// but until it is committed it can be lost, and the previous one then applies again. So a member
@@ -23,14 +24,22 @@ final class EffectiveMembers {
     /// The members for the last configuration in the log.
     ///
     /// @param former the old peers of a joint configuration; otherwise empty
+    /// @param self null if the replica has been in no configuration. After a restart, this is all
+    ///   that is known of the previous one
     synchronized Members of(
-            Collection<RaftPeer> peers, Collection<RaftPeer> former, boolean committed) {
+            Collection<RaftPeer> peers,
+            Collection<RaftPeer> former,
+            boolean committed,
+            @Nullable RaftPeer self) {
         Set<RaftPeer> all = new LinkedHashSet<>(peers);
         all.addAll(former);
         if (committed) {
             settled = all;
         } else {
             all.addAll(settled);
+            if (self != null) {
+                all.add(self);
+            }
         }
         if (!former.isEmpty()) {
             joined = former;

@@ -51,10 +51,14 @@ final class Fitness {
         long nextActionNanos;
         boolean resigned;
 
+        /// The last time at which no change was removing the leader.
+        long memberNanos;
+
         Term(long number, RatisConfig config, long nowNanos) {
             this.number = number;
             disk = new DiskWatchdog(config.electionTimeoutMax().toNanos());
             nextActionNanos = nowNanos;
+            memberNanos = nowNanos;
         }
     }
 
@@ -108,6 +112,7 @@ final class Fitness {
                             "{}: the disk hangs, and the followers' disks work; stepping down",
                             group));
         }
+        resignIfRemovalStalls(leader, term, nowNanos);
         if (nowNanos - term.nextActionNanos < 0) {
             return;
         }
@@ -121,6 +126,20 @@ final class Fitness {
             term.nextActionNanos = nowNanos + context.config().electionTimeoutMin().toNanos();
             Campaign campaign = new Campaign(RatisNames.group(group), context, leader);
             act(() -> campaign.yieldToAny(successors(leader, last, nowNanos)));
+        }
+    }
+
+    /// A leader that is being removed normally commits that at once, and stops. If it cannot, a
+    /// follower may need a snapshot, which only a member can send. The others have its log by now,
+    /// so one of them can win.
+    private void resignIfRemovalStalls(RaftServer.Division leader, Term term, long nowNanos) {
+        if (Roles.isMember(leader)) {
+            term.memberNanos = nowNanos;
+        } else if (!term.resigned
+                && nowNanos - term.memberNanos
+                        > 2 * context.config().electionTimeoutMax().toNanos()) {
+            term.resigned = true;
+            Roles.stepDown(leader);
         }
     }
 

@@ -595,6 +595,7 @@ final class RatisLog implements ReplicatedLog {
             boolean requested = closing || failed;
             stopped = true;
             barrier.fail("the replica has stopped");
+            pending.close();
             backlog.close();
             if (!requested && running != null && !isRemoval(running)) {
                 context.fatal()

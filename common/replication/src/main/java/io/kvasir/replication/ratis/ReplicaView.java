@@ -19,6 +19,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Configurations;
 import org.jspecify.annotations.Nullable;
 
 /// A read-only view of one replica: its leader, role, progress and time since the last contact. A
@@ -85,7 +86,8 @@ final class ReplicaView {
                 members.of(
                         configuration.getCurrentPeers(),
                         configuration.getPreviousPeers(),
-                        configuration.getLogEntryIndex() <= committed);
+                        configuration.getLogEntryIndex() <= committed,
+                        Configurations.self(replica));
         return new ReplicaStatus(
                 leadership(replica),
                 role,

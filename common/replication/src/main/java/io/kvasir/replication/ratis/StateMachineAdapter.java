@@ -108,6 +108,9 @@ final class StateMachineAdapter extends BaseStateMachine
 
     private volatile long replacedNanos;
 
+    /// Whether Ratis has taken the last snapshot that was installed.
+    private volatile boolean taken;
+
     /// From the start of a snapshot's transfer until it fails or Ratis resumes from it.
     private volatile boolean replacing;
 
@@ -435,6 +438,7 @@ final class StateMachineAdapter extends BaseStateMachine
             // A delayed notification may ask for less than this replica has applied since, and the
             // leader may have applied less too.
             position = copy(source, atLeast.compareTo(applied) < 0 ? applied : atLeast);
+            taken = false;
             replaced = true;
             replacedNanos = System.nanoTime();
             applied = position;
@@ -500,6 +504,7 @@ final class StateMachineAdapter extends BaseStateMachine
     public void pause() {
         // Ratis has taken the snapshot, and may begin the next before `reinitialize`.
         installation = null;
+        taken = true;
         members.resumed();
         paused = true;
     }
@@ -507,8 +512,10 @@ final class StateMachineAdapter extends BaseStateMachine
     /// Called within a turn, when Ratis resumes from the snapshot.
     @Override
     public void reinitialize() {
-        replaced = false;
-        replacing = false;
+        if (taken) {
+            replaced = false;
+            replacing = false;
+        }
         paused = false;
     }
 

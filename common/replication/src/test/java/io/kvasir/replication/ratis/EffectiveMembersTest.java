@@ -8,6 +8,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import java.util.List;
+import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 
 class EffectiveMembersTest {
@@ -26,7 +27,7 @@ class EffectiveMembersTest {
 
     private EffectiveMembers.Members of(
             List<Member> peers, List<Member> former, boolean committed) {
-        return members.of(RatisNames.peers(peers), RatisNames.peers(former), committed);
+        return members.of(RatisNames.peers(peers), RatisNames.peers(former), committed, null);
     }
 
     @Test
@@ -53,6 +54,16 @@ class EffectiveMembersTest {
         assertThat(of(AFTER, 5, 5)).isEqualTo(AFTER);
         assertThat(of(BEFORE, 10, 9)).isEqualTo(BEFORE);
         assertThat(of(AFTER, 5, 9)).isEqualTo(AFTER);
+    }
+
+    /// Its node would otherwise delete it while the others may still need its vote.
+    @Test
+    void restartedReplicaCountsItselfUntilItsRemovalCommits() {
+        List<RaftPeer> after = RatisNames.peers(AFTER);
+        RaftPeer self = RatisNames.peers(BEFORE).getLast();
+
+        assertThat(members.of(after, List.of(), false, self).all()).isEqualTo(BEFORE);
+        assertThat(members.of(after, List.of(), true, self).all()).isEqualTo(AFTER);
     }
 
     @Test

@@ -132,6 +132,11 @@ public final class Configurations extends ConfigurationManager {
         return decode(LogProtoUtils.toLogEntryProto(current, null, index));
     }
 
+    /// Returns the replica as a member; null if no configuration has had it since its start.
+    public static @Nullable RaftPeer self(RaftServer.Division replica) {
+        return ((RaftServerImpl) replica).getState().getCurrentPeer();
+    }
+
     @Override
     RaftConfigurationImpl getCurrent() {
         return current;

@@ -100,10 +100,6 @@ public final class ElectionTimer extends FollowerState {
         timeoutNanos = replica.getRandomElectionTimeout().toLong(TimeUnit.NANOSECONDS);
     }
 
-    private boolean isMember() {
-        return replica.getRaftConf().containsInConf(replica.getId());
-    }
-
     /// Starts an election, with three exceptions. A replica that is being removed starts none,
     /// unless it has had to deny its vote to a candidate, which may be unable to win without it. A
     /// replica whose log is behind its tombstone starts none, because a candidate votes for itself.
@@ -115,7 +111,8 @@ public final class ElectionTimer extends FollowerState {
             if (replica.getRole().getFollowerState().orElse(null) == this
                     && getLastRpcTime() == last
                     && replica.getInfo().isFollower()
-                    && (isMember() || (askedAfter == last && Candidacy.mayBeNeeded(replica)))
+                    && (Roles.isMember(replica)
+                            || (askedAfter == last && Candidacy.mayBeNeeded(replica)))
                     && replica.isRunning()
                     && !Roles.isReplacingState(replica)
                     && !Tombstones.inherited(replica)

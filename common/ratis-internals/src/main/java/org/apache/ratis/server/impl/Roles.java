@@ -48,6 +48,11 @@ public final class Roles extends RoleInfo {
         return ((Roles) ((RaftServerImpl) replica).getRole()).fit.getAsBoolean();
     }
 
+    /// Whether the replica is a member, and no change in its log removes it.
+    public static boolean isMember(RaftServer.Division replica) {
+        return ((RaftServerImpl) replica).getRaftConf().containsInConf(replica.getId());
+    }
+
     /// Whether a snapshot is replacing the state. The replica must not lead until its log continues
     /// from that, because it would append at an index that the snapshot already covers.
     static boolean isReplacingState(RaftServerImpl replica) {

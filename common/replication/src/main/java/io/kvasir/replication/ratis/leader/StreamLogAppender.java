@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.Roles;
 import org.apache.ratis.server.impl.Staging;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -350,7 +351,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         if (!shouldSendAppendEntries()) {
             return;
         }
-        if (progress.notifies(seen)) {
+        // A leader that is being removed sends no snapshot, because a follower would not find it
+        // among the members. Its successor does.
+        if (progress.notifies(seen) && Roles.isMember(getServer())) {
             notifier.send(() -> newInstallSnapshotNotificationRequest(firstEntry()))
                     .ifPresent(this::onInstallResponse);
             var _ = advance();
