@@ -380,7 +380,7 @@ public final class MergeWork {
         @Override
         public List<Mutation> evaluate(
                 PartitionState state, long nowMs, Function<Bytes, @Nullable Bytes> view) {
-            return Merges.finish(state, attempt, records, right, resumeAt);
+            return Merges.finish(state, attempt, records, right, resumeAt, view);
         }
 
         @Override

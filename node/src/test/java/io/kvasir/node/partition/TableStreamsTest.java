@@ -105,7 +105,9 @@ class TableStreamsTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        exclusive(left, state -> Merges.finish(state, 1, records.size(), right.state, Map.of()));
+        exclusive(
+                left,
+                state -> Merges.finish(state, 1, records.size(), right.state, Map.of(), _ -> null));
         assertThat(left.state.range().contains(range)).isTrue();
     }
 

@@ -426,7 +426,7 @@ class SplitLeftoversTest {
                 Merges.begin(
                         machine.state(), machine.state().epoch(), CHILD, child.state().range(), 1));
         assertThat(pass.step(pacer.begin(Priority.NORMAL), reclaimer)).isFalse();
-        apply(Merges.finish(machine.state(), 1, 0, child.state(), Map.of()));
+        apply(Merges.finish(machine.state(), 1, 0, child.state(), Map.of(), _ -> null));
         assertThat(pass.step(pacer.begin(Priority.NORMAL), reclaimer)).isFalse();
         clean(parent, reclaimer);
         assertThat(changes(parent)).hasSize(RECORDS * 3);

@@ -131,9 +131,21 @@ public final class Counts {
 
     /// Returns the count mutations of a merge entry; the neighbour's records are already copied. If
     /// the neighbour keeps no counts, the merged partition starts counting from scratch.
-    public static List<Mutation> merge(PartitionState left, PartitionState right) {
-        return left.tables().counted() && !right.tables().counted()
-                ? List.of(new Mutation.Delete(KnownTables.countedKey(left.range().start())))
+    ///
+    /// @param view the store as it will be once all earlier mutations are applied
+    public static List<Mutation> merge(
+            PartitionState left, PartitionState right, Function<Bytes, @Nullable Bytes> view) {
+        if (!left.tables().counted()) {
+            return List.of();
+        }
+        if (!right.tables().counted()) {
+            return List.of(new Mutation.Delete(KnownTables.countedKey(left.range().start())));
+        }
+        // A neighbour that has just begun to count may have items without a record. If the left
+        // side has a record of the same table, no sweep would look for them.
+        Bytes at = right.range().start();
+        return at.length() >= GlobalKey.KEYSPACE_BYTES && view.apply(Space.COUNT.key(at)) == null
+                ? invalidate(left, GlobalKey.keyspaceOf(at), view)
                 : List.of();
     }
 

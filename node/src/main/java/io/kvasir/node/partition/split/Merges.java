@@ -146,7 +146,8 @@ public final class Merges {
             long attempt,
             long records,
             PartitionState right,
-            Map<KeyspaceId, Bytes> resumeAt) {
+            Map<KeyspaceId, Bytes> resumeAt,
+            Function<Bytes, @Nullable Bytes> view) {
         Receiving receiving = receiving(state, attempt, records);
         // A split may have been evaluated while the merge's first entry was in flight.
         if (receiving == null
@@ -157,7 +158,7 @@ public final class Merges {
         KeyRange whole = new KeyRange(state.range().start(), receiving.range().end());
         List<Mutation> mutations = new ArrayList<>(dropped(state, right));
         mutations.addAll(rules(state, right, resumeAt));
-        mutations.addAll(Counts.merge(state, right));
+        mutations.addAll(Counts.merge(state, right, view));
         mutations.add(state.in(state.epoch().next(), whole).descriptorMutation());
         mutations.add(new Mutation.Delete(PartitionState.MERGE));
         return mutations;

@@ -180,6 +180,6 @@ final class Leader {
         replica.log(
                 Merges.mergeIn(replica.state, 1, 0, records, replica.store::get),
                 right.hybridTime());
-        exclusive(state -> Merges.finish(state, 1, records.size(), right, Map.of()));
+        exclusive(state -> Merges.finish(state, 1, records.size(), right, Map.of(), _ -> null));
     }
 }

@@ -423,7 +423,14 @@ class CountsTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        left.log(Merges.finish(left.state, 1, records.size(), right.reloaded(), Map.of()));
+        left.log(
+                Merges.finish(
+                        left.state,
+                        1,
+                        records.size(),
+                        right.reloaded(),
+                        Map.of(),
+                        left.store::get));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
         assertThat(left.reloaded().tables()).isEqualTo(left.state.tables());
     }
@@ -444,6 +451,23 @@ class CountsTest {
         assertThat(counted(whole, TABLE).unsure()).isZero();
         assertCounted(whole, TABLE, 99, 1000);
         assertThat(records(whole, GlobalKey.keyspaceRange(TABLE))).hasSize(1);
+    }
+
+    @Test
+    void mergeRecountsATableThatTheNeighbourHasNotFoundYet() {
+        MemoryReplica left = new MemoryReplica(3, new KeyRange(Bytes.EMPTY, CUT));
+        MemoryReplica right = new MemoryReplica(7, new KeyRange(CUT, null));
+        left.log(Counts.begin(left.state));
+        fill(left, TABLE, 0, 10);
+        recount(left, look(left, TABLE));
+        right.log(List.of(put(key(TABLE, 60), 10)));
+        right.log(Counts.begin(right.state));
+
+        merge(left, right);
+
+        assertThat(counted(left, TABLE).unsure()).isPositive();
+        recount(left, look(left, TABLE));
+        assertCounted(left, TABLE, 11, 110);
     }
 
     @Test

@@ -240,7 +240,9 @@ class LocalIndexPointersTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        left.log(Merges.finish(left.state, 1, records.size(), right.state, Map.of()));
+        left.log(
+                Merges.finish(
+                        left.state, 1, records.size(), right.state, Map.of(), left.store::get));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
     }
 }

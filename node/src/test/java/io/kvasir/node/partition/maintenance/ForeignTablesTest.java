@@ -63,7 +63,7 @@ class ForeignTablesTest {
 
     private void merge(MemoryReplica right) {
         parent.log(Merges.begin(parent.state, parent.state.epoch(), CHILD, right.state.range(), 1));
-        parent.log(Merges.finish(parent.state, 1, 0, right.state, Map.of()));
+        parent.log(Merges.finish(parent.state, 1, 0, right.state, Map.of(), parent.store::get));
         assertThat(parent.state.range()).isEqualTo(KeyRange.ALL);
     }
 

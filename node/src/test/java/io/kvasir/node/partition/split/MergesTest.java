@@ -126,7 +126,16 @@ class MergesTest {
         assertThat(mergeIn(1, 0, item("x"), lock("x"), lock("y"))).isTrue();
         assertThat(left.state.locks()).as("nobody sees them yet").isEqualTo(1);
         assertThat(left.state.range()).isEqualTo(FIRST_HALF);
-        assertThat(left.log(Merges.finish(left.state, 1, 3, right.reloaded(), Map.of()), 91))
+        assertThat(
+                        left.log(
+                                Merges.finish(
+                                        left.state,
+                                        1,
+                                        3,
+                                        right.reloaded(),
+                                        Map.of(),
+                                        left.store::get),
+                                91))
                 .isTrue();
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
         assertThat(left.state.epoch()).isEqualTo(Epoch.FIRST.next());
@@ -158,7 +167,8 @@ class MergesTest {
     void commitAndAbandonAreMutuallyExclusive() {
         right.log(Merges.seal(right.state, Epoch.FIRST, SEAL), 1);
         begin(1);
-        List<Mutation> finish = Merges.finish(left.state, 1, 0, right.state, Map.of());
+        List<Mutation> finish =
+                Merges.finish(left.state, 1, 0, right.state, Map.of(), left.store::get);
         List<Mutation> abandon = Merges.abandon(left.state, Epoch.FIRST);
         assertThat(left.log(abandon, 30)).isTrue();
         assertThat(left.log(finish, 31, Epoch.FIRST)).isFalse();
@@ -177,9 +187,12 @@ class MergesTest {
         assertThat(left.store).containsKey(item("x").key()).doesNotContainKey(lock("x").key());
         assertThat(mergeIn(1, 2, item("y"))).isFalse();
         assertThat(mergeIn(2, 0, item("x"))).isTrue();
-        assertThat(Merges.finish(left.state, 1, 1, right.state, Map.of())).isEmpty();
-        assertThat(Merges.finish(left.state, 2, 2, right.state, Map.of())).isEmpty();
-        assertThat(Merges.finish(left.state, 2, 1, right.state, Map.of())).isNotEmpty();
+        assertThat(Merges.finish(left.state, 1, 1, right.state, Map.of(), left.store::get))
+                .isEmpty();
+        assertThat(Merges.finish(left.state, 2, 2, right.state, Map.of(), left.store::get))
+                .isEmpty();
+        assertThat(Merges.finish(left.state, 2, 1, right.state, Map.of(), left.store::get))
+                .isNotEmpty();
     }
 
     /// The split and the merge were evaluated on the same state.
@@ -194,7 +207,8 @@ class MergesTest {
         right.log(Merges.seal(right.state, Epoch.FIRST, SEAL), 1);
         begin(1);
         assertThat(left.log(splitEntry, 2)).isTrue();
-        assertThat(Merges.finish(left.state, 1, 0, right.state, Map.of())).isEmpty();
+        assertThat(Merges.finish(left.state, 1, 0, right.state, Map.of(), left.store::get))
+                .isEmpty();
         left.log(Merges.abandon(left.state, left.state.epoch()), 3);
         assertThat(left.state.range()).isEqualTo(new KeyRange(Bytes.EMPTY, Bytes.utf8("f")));
         assertThat(left.state.merging()).isEmpty();
@@ -247,7 +261,7 @@ class MergesTest {
         first.log(Merges.begin(first.state, Epoch.FIRST, RIGHT, new KeyRange(within, null), 1), 5);
         Mutation.Put late = new Mutation.Put(Space.ITEM.key(within), Bytes.utf8("value"));
         first.log(Merges.mergeIn(first.state, 1, 0, List.of(late), first.store::get), 6);
-        first.log(Merges.finish(first.state, 1, 1, second.state, Map.of()), 7);
+        first.log(Merges.finish(first.state, 1, 1, second.state, Map.of(), first.store::get), 7);
         assertThat(first.store).doesNotContainKey(late.key());
         assertThat(first.state.isDropped(both)).isTrue();
         assertThat(first.state.isDropped(beyond)).isTrue();
@@ -288,7 +302,7 @@ class MergesTest {
                 .ifPresent(its -> second.log(Maintenance.setRules(second.state, table, its), 3));
         second.log(Merges.seal(second.state, Epoch.FIRST, SEAL), 4);
         first.log(Merges.begin(first.state, Epoch.FIRST, RIGHT, rest, 1), 5);
-        first.log(Merges.finish(first.state, 1, 0, second.state, Map.of()), 7);
+        first.log(Merges.finish(first.state, 1, 0, second.state, Map.of(), first.store::get), 7);
         assertThat(first.state.range()).isEqualTo(KeyRange.ALL);
         return first.state.tables().rules(table).orElseThrow().lacksPointers();
     }

@@ -319,7 +319,9 @@ class TtlEntriesTest {
             }
         });
         left.log(Merges.mergeIn(left.state, 1, 0, records, left.store::get));
-        left.log(Merges.finish(left.state, 1, records.size(), right.state, Map.of()));
+        left.log(
+                Merges.finish(
+                        left.state, 1, records.size(), right.state, Map.of(), left.store::get));
         assertThat(left.state.range()).isEqualTo(KeyRange.ALL);
         assertThat(left.reloaded().tables()).isEqualTo(left.state.tables());
     }
