@@ -59,7 +59,8 @@ public record Build(String classPath, String toolClassPath, Optional<Path> start
                 Files.exists(cache) ? Optional.of(cache) : Optional.empty());
     }
 
-    /// In the order of the `kvasir` script: the startup cache fits only that class path.
+    /// Lists the directories' jars in the same order as the `kvasir` script. The JVM uses the
+    /// startup cache only with exactly that class path.
     private static String classPathOf(List<Path> directories) {
         List<String> jars = new ArrayList<>();
         for (Path directory : directories.stream().filter(Files::isDirectory).toList()) {

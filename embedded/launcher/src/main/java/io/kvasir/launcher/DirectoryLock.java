@@ -12,7 +12,9 @@ import java.nio.file.StandardOpenOption;
 public final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "lock";
 
-    // The holder locks two bytes. Probes use only the second, so they cannot make a start fail.
+    // The holder locks two bytes of the file. The first decides who owns the directory. [#isTaken]
+    // briefly locks only the second, so that a probe cannot make a starting process believe that
+    // the directory is in use.
     private static final long OWNED_BYTE = 0;
     private static final long PROBED_BYTE = 1;
 

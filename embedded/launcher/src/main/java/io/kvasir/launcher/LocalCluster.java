@@ -158,8 +158,9 @@ public final class LocalCluster {
         return directory.resolve("archive");
     }
 
-    /// Gives routers without archives the archive `local` in [#archive()], from their next start.
-    /// Releases up to 0.2.0 reject the setting.
+    /// Configures each router that has no archive with one named `local`, in the directory
+    /// [#archive()]. This applies from the router's next start. Releases up to 0.2.0 reject the
+    /// setting.
     public void addArchive() {
         setUnlessPresent(Role.ROUTER, ARCHIVES, quoted("local=" + ArchiveLocation.of(archive())));
     }

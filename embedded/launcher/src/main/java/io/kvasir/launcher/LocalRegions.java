@@ -36,8 +36,9 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
         return new LocalRegions(Collections.unmodifiableSequencedMap(clusters));
     }
 
-    /// Adds regions with the first one's shape, and links all, without starting anything. Their
-    /// routers get the ports after the first region's, or free ones if those are taken.
+    /// Adds regions until there are `count`, and links each region to the others. Nothing is
+    /// started. A new region has as many servers as the first. Its first router's ports are those
+    /// of the first region plus the region's index, or free ports if those are taken.
     ///
     /// @throws InvalidArgumentException if there are more regions already, or new ones are needed
     ///   while servers run
@@ -97,8 +98,9 @@ public record LocalRegions(SequencedMap<String, LocalCluster> clusters) {
                 .collect(Collectors.toSet());
     }
 
-    /// Moves each stopped first control plane to its console's preferred port. If that is taken, it
-    /// keeps its port, or gets a free one.
+    /// Chooses the port of each region's console, which is the HTTP port of its first control
+    /// plane. The console gets the preferred port if that is free. Otherwise it keeps its current
+    /// port, or gets a new one if that is taken too. A running control plane is not changed.
     ///
     /// @param preferred the port by the region's index; 0 for none
     public void placeConsoles(IntUnaryOperator preferred, LoopbackPorts ports) {

@@ -34,8 +34,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// The links between the regions of a trial set-up: one [TcpProxy] from each region to each router
-/// of the others. Their state is a file, so any process can cut, heal and delay them. The process
-/// that serves them polls that file, and acknowledges each state with a copy.
+/// of the others.
+///
+/// The state of the links is in the file `desired`, so any process can cut, heal and delay them by
+/// rewriting it. The process that runs the proxies polls that file. Once it has applied a change,
+/// it writes the same state to the file `applied`, for which the other process waits.
 public final class RegionLinks {
     public static final String DIRECTORY = "links";
     private static final Duration DELAY_MAX = Duration.ofSeconds(2);

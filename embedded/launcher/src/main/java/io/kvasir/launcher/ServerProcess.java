@@ -208,7 +208,9 @@ public final class ServerProcess {
 
     private List<String> arguments() {
         if (isMachine()) {
-            // A machine has no settings file. The keys left out tell this process how to call it.
+            // A machine reads no settings file, so the settings become flags. The directory is
+            // passed in a variable. The TLS and credentials keys only tell this process how to
+            // connect to the machine, and are left out.
             Stream<String> flags =
                     settings.load(Map.of()).givenKeys().stream()
                             .filter(key -> !key.matches("data|.*tls.*|dynamodb-credentials"))

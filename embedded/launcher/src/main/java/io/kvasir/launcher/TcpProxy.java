@@ -22,7 +22,8 @@ public final class TcpProxy implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
 
-    /// The delayed bytes of one direction of a connection, at which the sender is blocked.
+    /// The most bytes that may be delayed in one direction of a connection. At this limit the proxy
+    /// stops reading, which blocks the sender.
     private static final int DELAYED_BYTES_MAX = 8 << 20;
 
     /// The delay after a failed accept, such as when file descriptors run out.
@@ -155,7 +156,8 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /// Joins the accept thread, because the port is free only after that has left `accept`.
+    /// Waits for the accept thread to end, because the port is not free until that thread has
+    /// returned from `accept`.
     @Override
     public void close() {
         discard(listener);

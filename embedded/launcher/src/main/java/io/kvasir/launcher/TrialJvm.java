@@ -26,7 +26,8 @@ public final class TrialJvm {
     static final List<String> QUICK_WARM_UP =
             List.of("-XX:MaxInlineLevel=4", "-XX:FreqInlineSize=60", "-XX:InlineSmallCode=500");
 
-    /// Four cores for each of three nodes and a router.
+    /// The number of cores from which [#QUICK_WARM_UP] is not used: four for each of three nodes
+    /// and a router.
     private static final int CORES_FOR_FULL_INLINING = 16;
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");

@@ -42,7 +42,8 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /// For a member, this only stores the settings.
+    /// Joins the token's cluster, or creates a new cluster if there is no token. If the directory
+    /// already belongs to a member, this only stores the settings.
     void run(Optional<JoinToken> token) throws IOException, InterruptedException {
         if (directory.has(MachineDirectory.MEMBERS)) {
             if (token.isPresent() && token.get().getCluster() != directory.members().getCluster()) {

@@ -22,7 +22,9 @@ final class HostAddress {
 
     private HostAddress() {}
 
-    /// The address that routes to the cluster, or without a token the machine's only one.
+    /// Detects this machine's address. With a token, it is the local address of the route to one of
+    /// the token's contacts. Without a token or such a route, the machine must have exactly one
+    /// IPv4 address that other machines can reach.
     static String find(Optional<JoinToken> token) throws SocketException {
         for (JoinToken.Contact contact : token.map(JoinToken::getContactsList).orElse(List.of())) {
             // Connecting a datagram socket only looks up the route.
@@ -33,7 +35,7 @@ final class HostAddress {
                     return own.getHostAddress();
                 }
             } catch (SocketException noRoute) {
-                // Another contact may have one.
+                // There is no route to this contact, so try the next one.
             }
         }
         List<String> found = new ArrayList<>();
@@ -67,7 +69,8 @@ final class HostAddress {
         return host.equals("localhost") || host.matches("127(\\.\\d+){3}");
     }
 
-    /// A host cannot be corrected later, so a typing error must not get into the cluster.
+    /// Checks that the host is an address of this machine. A member's host cannot be changed after
+    /// it has joined, so a typing error must be caught before that.
     static void requireOwn(String host) throws SocketException {
         InetAddress address = new InetSocketAddress(host, 0).getAddress();
         if (address == null || !isOwn(address)) {

@@ -43,10 +43,12 @@ public record MachineDirectory(Path path) {
     /// soon as this file exists.
     static final String MEMBERS = "members";
 
-    /// The first registry, until the control plane has it.
+    /// The file with the initial registry of a new or recovered cluster. The agent sends it to the
+    /// empty control plane, and the machine deletes it once the control plane has responded.
     static final String SEED = "seed";
 
-    /// Marks a directory that must never found a cluster.
+    /// A marker file that a join writes first. If the join is interrupted, a later start without a
+    /// token fails instead of creating a separate cluster.
     static final String JOINING = "joining";
 
     static final String OWNER = "owner.key";
@@ -133,9 +135,10 @@ public record MachineDirectory(Path path) {
         return DirectoryLock.take(path);
     }
 
-    /// Makes this path a link to another directory, unless it is in use.
+    /// Replaces this path with a symbolic link to another directory. It is left as it is if it is a
+    /// directory with content, or a link to a machine that has joined or is joining a cluster.
     ///
-    /// @return whether it leads there
+    /// @return whether this path now leads to the other directory
     public boolean linkTo(MachineDirectory other) {
         try {
             Files.createDirectories(other.path);
@@ -152,7 +155,7 @@ public record MachineDirectory(Path path) {
             }
             Files.createDirectories(path.resolveSibling(""));
             Files.createSymbolicLink(path, other.path);
-            // Without the link, the next start would found another cluster.
+            // If a power failure lost the link, the next start would create another cluster.
             DurableFiles.syncDirectory(path.resolveSibling(""));
             return true;
         } catch (IOException e) {
@@ -196,7 +199,8 @@ public record MachineDirectory(Path path) {
         write(name, text.getBytes(UTF_8));
     }
 
-    /// Skips unchanged content, so that a machine starts on a full disk.
+    /// Writes a file unless it already has this content, so that a machine can start on a full
+    /// disk.
     void write(String name, byte[] content) throws IOException {
         if (!has(name) || !Arrays.equals(bytes(name), content)) {
             DurableFiles.replace(file(name), ByteBuffer.wrap(content));

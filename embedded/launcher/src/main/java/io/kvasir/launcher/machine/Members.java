@@ -128,9 +128,10 @@ record Members(MemberList list) {
         }
     }
 
-    /// The newest list that most of the responding peers have reached, or else this one.
+    /// Returns the newest list whose version more than half of the responding peers have reached,
+    /// or this list if that is not newer. Peers with a list from another recovery are ignored.
     ///
-    /// @param peers oldest first
+    /// @param peers their lists, oldest first
     Members updatedFrom(List<Members> peers) {
         List<Members> related = peers.stream().filter(this::isRelatedTo).toList();
         Members median = related.isEmpty() ? this : related.get((related.size() - 1) / 2);

@@ -1,5 +1,5 @@
-/// One machine of `kvasir start`: its directory, its way into a cluster, and the agent that runs
-/// its servers.
+/// One machine of `kvasir start`: its data directory, the steps that create or join a cluster, and
+/// the agent that runs its servers.
 @NullMarked
 package io.kvasir.launcher.machine;
 
