@@ -73,7 +73,8 @@ public final class ControlPlane implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
     private static final long LEADER_POLL_MILLIS = 20;
 
-    /// With the retained columns, the heat map covers one hour.
+    /// The time that one column of the heat map covers. All retained columns together cover one
+    /// hour.
     private static final Duration HEAT_PERIOD = Duration.ofSeconds(10);
 
     private final Parts parts;

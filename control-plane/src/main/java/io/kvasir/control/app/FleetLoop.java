@@ -26,7 +26,8 @@ final class FleetLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FleetLoop.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
 
-    /// A machine needs some time to start its control plane, however short `repair-after` is.
+    /// The shortest silence after which a control plane is replaced, however short `repair-after`
+    /// is. A machine needs some time to start a control plane.
     private static final Duration SILENCE_MIN = Duration.ofSeconds(20);
 
     private final LiveCluster cluster;

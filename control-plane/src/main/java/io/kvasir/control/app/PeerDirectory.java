@@ -25,7 +25,8 @@ final class PeerDirectory {
         this.configured = configured;
     }
 
-    /// A control plane without `peers` knows its addresses only once it listens.
+    /// Sets the addresses of a control plane without `peers`, which knows them only once it has
+    /// bound its ports.
     void configure(Peer sole) {
         configured = List.of(sole);
     }
@@ -70,14 +71,16 @@ final class PeerDirectory {
         return find(id, voters.stream());
     }
 
-    /// Matches the Raft address first, because an id may have moved to another machine.
+    /// Returns the addresses of a Raft member. An entry with the member's Raft address is preferred
+    /// to one that only has its id, because the id may have moved to another machine.
     Peer of(Member member) {
         String address = member.raftAddress();
         Stream<Peer> there = all().stream().filter(peer -> peer.raftAddress().equals(address));
         return find(member.replica().node().value(), there);
     }
 
-    /// Falls back to the settings, and then to empty addresses.
+    /// Returns the entry with this id from `preferred`, or else from the settings. If neither has
+    /// one, the result has empty addresses.
     private Peer find(String id, Stream<Peer> preferred) {
         return Stream.concat(preferred, configured.stream())
                 .filter(peer -> peer.id().equals(id))

@@ -42,8 +42,9 @@ record Roster(
         return members().stream().map(Member::replica).toList();
     }
 
-    /// The control planes of this cluster that lead other members than the voters. A build before
-    /// 0.6.0 does not say whether it leads, but one that is its own only member elects itself.
+    /// Returns the control planes of this cluster that are the leader of a group with other members
+    /// than the voters. A build before 0.6.0 does not report whether it leads. It counts as a
+    /// leader if it is the only member of its group, because it then elects itself.
     List<IdentifyResponse> rivals() {
         Set<String> own = replicas().stream().map(ReplicaId::toString).collect(Collectors.toSet());
         return running.values().stream()
@@ -69,7 +70,8 @@ record Roster(
         for (var each : voters.entrySet()) {
             Peer voter = each.getValue();
             Optional<IdentifyResponse> self = Optional.ofNullable(running.get(voter));
-            // One whose disk hangs still responds to the poll.
+            // A control plane whose disk hangs still responds to the poll. It counts as reachable
+            // only if it responds to Raft too.
             boolean replicates = !silent.contains(each.getKey().replica());
             levels.put(
                     voter.id(),
@@ -106,8 +108,9 @@ record Roster(
         return rest;
     }
 
-    /// The change that needs no command: a voter has lost its disk, or an empty control plane has
-    /// started while all voters are up and have the same `peers` as it.
+    /// Returns the new members if the leader should change them without an operator's command. It
+    /// does so in two cases. A voter that has lost its disk is added again under its new storage
+    /// id. An empty control plane is added if all voters are up and have the same `peers` as it.
     Optional<List<Member>> repair() {
         return waiting()
                 .filter(each -> obstacle(each).isEmpty())
@@ -140,7 +143,8 @@ record Roster(
         return problems;
     }
 
-    /// The voters with other `peers`. An older build does not report the setting.
+    /// Returns the ids of the voters whose setting `peers` differs from this list. Older builds do
+    /// not report the setting, and are left out.
     private List<String> differingFrom(List<String> peers) {
         return running.values().stream()
                 .filter(each -> without(each.getId()).size() < voters.size())
@@ -158,7 +162,7 @@ record Roster(
         } else if (!Level.ofWire(self.getLevel()).has(state.level())) {
             return Optional.of("upgrade it; the cluster is at level " + state.level());
         } else if (cluster != 0 && !rivals().isEmpty()) {
-            // Adding it could overwrite commands that only the other leader's side has.
+            // Adding it could overwrite commands that only the other leader and its followers have.
             return Optional.of("keep its data directory; the control plane has two leaders");
         } else if (!self.getRunning()) {
             return Optional.of("wait until it has started; stop it if it was removed");
@@ -168,8 +172,10 @@ record Roster(
         return Optional.empty();
     }
 
-    /// Replaces an earlier identity in the same change, so that a crash cannot leave the group
-    /// smaller. A sole voter gets its present address, which nothing needed so far.
+    /// Returns the members with the newcomer added. If its id is already a member with another
+    /// storage id, the same change removes that one, so that a crash cannot leave the group
+    /// smaller. A sole voter's Raft address is updated too: it may be out of date, because no other
+    /// member has had to connect to it.
     private List<Member> with(Peer newcomer) {
         List<Member> all = new ArrayList<>(without(newcomer.id()));
         if (voters.size() == 1) {
@@ -209,7 +215,8 @@ record Roster(
         return member.replica().node().value();
     }
 
-    /// An older leader would add a removed member again, and could not reach an added one.
+    /// Rejects a change of voters while a control plane with an older build runs. If that became
+    /// the leader, it would add a removed member again, and could not reach an added one.
     private void requireUpgraded() {
         for (IdentifyResponse each : running.values()) {
             boolean follows = Level.ofWire(each.getLevel()).has(Level.VOTER_CHANGES);

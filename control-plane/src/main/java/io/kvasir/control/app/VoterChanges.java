@@ -58,7 +58,8 @@ import org.slf4j.LoggerFactory;
 final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
 
-    /// The pause until a sole member leads. A new cluster's level waits for the first round.
+    /// The pause between polls while a sole control plane is not yet the leader. It is short
+    /// because a new cluster cannot raise its level until the leader has polled.
     private static final long STARTUP_PERIOD_MILLIS = 20;
 
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);

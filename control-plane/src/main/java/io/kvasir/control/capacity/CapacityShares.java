@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 /// The allocator of throughput limits. It turns the use that a node reports into that node's shares
 /// of the limits of tables and global indexes.
 public final class CapacityShares {
-    /// Every node gets at least this part of an even share, so that new demand finds some capacity.
+    /// Every node gets at least this fraction of an even share, so that a node that was idle can
+    /// serve its first requests before it is granted more.
     static final double SHARE_MIN = 0.05;
 
     /// The share of a node that has not reported a keyspace for this long goes to the others.
@@ -90,8 +91,9 @@ public final class CapacityShares {
         return response;
     }
 
-    /// Returns a table as clients see it: under auto scaling, the provisioned units of the table
-    /// and its indexes are their use divided by the target, within the bounds.
+    /// Returns a table as clients see it. Under auto scaling, the provisioned units of the table
+    /// and its indexes are computed: the consumed units divided by the target utilization, limited
+    /// to the minimum and maximum.
     public synchronized Table scaled(Table table, long nowNanos) {
         expire(nowNanos);
         TableSettings settings = table.settings();
@@ -133,7 +135,9 @@ public final class CapacityShares {
         }
     }
 
-    /// Adds the limited indexes of the reported tables, because a table's writes pay for them.
+    /// Adds an entry without use for each global index of the reported tables that has a write
+    /// limit. The node needs a share of that limit too, because a write to a table consumes
+    /// capacity of its indexes.
     private SequencedMap<Integer, KeyspaceUse> withIndexes(List<KeyspaceUse> uses) {
         SequencedMap<Integer, KeyspaceUse> all = new LinkedHashMap<>();
         for (KeyspaceUse use : uses) {
@@ -202,7 +206,9 @@ public final class CapacityShares {
         limits.put(table.keyspace().value(), own.setKeyspace(table.keyspace().value()).build());
     }
 
-    /// Auto scaling raises the limit to its maximum at once: unused capacity costs nothing here.
+    /// Returns the limits of a table or index. With auto scaling, the limit is always the
+    /// configured maximum. Unused capacity costs nothing in Kvasir, so there is no reason to raise
+    /// it gradually.
     private static KeyspaceShares.Builder limits(
             Capacity capacity, ThroughputSettings settings, Enforcement mode) {
         AutoScaling reads = settings.readScaling();

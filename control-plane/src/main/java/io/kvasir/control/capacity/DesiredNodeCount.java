@@ -8,7 +8,8 @@ import java.util.List;
 public final class DesiredNodeCount {
     static final double DISK_TARGET = 0.7;
 
-    /// Below the utilization at which partitions are no longer split for load.
+    /// The CPU utilization to aim for. It is below the utilization at which partitions are no
+    /// longer split for load.
     static final double CPU_TARGET = 0.6;
 
     private DesiredNodeCount() {}

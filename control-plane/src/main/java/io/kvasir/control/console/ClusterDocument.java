@@ -53,7 +53,8 @@ record ClusterDocument(
             double writes) {
         static final Figures NONE = new Figures(0, 0, 0, NodeCapacity.UNKNOWN, 0, 0);
 
-        /// The part of its last report that still holds for a silent node.
+        /// The figures to show for a silent node: the stored data of its last report, but no
+        /// leaders and no load.
         Figures withoutLoad() {
             return new Figures(replicas, 0, stored, capacity, 0, 0);
         }

@@ -51,7 +51,7 @@ public final class ConsoleLogin implements Page.Source {
         this.clock = clock;
     }
 
-    /// Serves nothing, because the caller is unknown.
+    /// Serves nothing, because this overload has no request from which to authenticate the caller.
     @Override
     public Optional<Page> get(String path, Map<String, List<String>> query) {
         return Optional.empty();
@@ -70,7 +70,7 @@ public final class ConsoleLogin implements Page.Source {
             return console.get(request);
         }
         if (!request.secure() && !request.peer().isLoopbackAddress()) {
-            // A challenge would make the browser send the secret in plain text.
+            // Do not prompt for a key here: the browser would send its secret in plain text.
             String reason =
                     "logging in from another machine requires HTTPS; see the setting http-tls";
             return reject(
@@ -164,7 +164,8 @@ public final class ConsoleLogin implements Page.Source {
                     new LoginPage(UNAUTHORIZED, ErrorCode.UNAUTHENTICATED, reason, true));
         }
         Optional<Page> page = authorized(user.get(), accessKeyId(request), "", request);
-        // A session's cookie would take precedence over the key.
+        // After a login with a key, delete any session cookie of single sign-on. It would take
+        // precedence over the key in later requests.
         return isLogin && signOn.isPresent() && decide(user.get(), request).isAllowed()
                 ? signOn.map(SingleSignOn::leave)
                 : page;
@@ -176,7 +177,8 @@ public final class ConsoleLogin implements Page.Source {
         if (decision.isAllowed()) {
             return console.get(request.by(new Page.Login(user.name(), accessKeyId, sessionToken)));
         }
-        // Only a challenge makes the browser forget this key, and prompt for another.
+        // The key lacks the permission. The browser forgets it and prompts for another only if the
+        // response is a 401 challenge.
         boolean challenges = request.query().containsKey(LoginPage.WITH_KEY);
         int status = challenges ? UNAUTHORIZED : FORBIDDEN;
         return reject(

@@ -13,7 +13,8 @@ public enum DataAccess {
     /// There are users, who must log in.
     LOGIN;
 
-    /// Hosts that no foreign DNS server can point at this server.
+    /// Matches `localhost` and IP addresses. Any other name could belong to a foreign site that has
+    /// pointed its DNS record at this server (DNS rebinding).
     private static final Pattern FIXED_HOST =
             Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
 
@@ -21,8 +22,9 @@ public enum DataAccess {
         return hasUsers ? LOGIN : consoleData ? OPEN : OFF;
     }
 
-    /// A login needs no check of the host, because browsers send it only to the origin that asked
-    /// for it.
+    /// Returns why the request may not access data, or empty if it may. Only `OPEN` has to check
+    /// the host: a browser sends a login only to the origin that asked for it, so a foreign site
+    /// has none.
     Optional<String> denial(Page.Request request) {
         return switch (this) {
             case OFF ->
@@ -48,8 +50,9 @@ public enum DataAccess {
                         "To change or delete tables here, set console-table-changes on the control planes.");
     }
 
-    /// Another site can send the custom header only after a CORS preflight, which this server never
-    /// allows. The other headers are a second defence.
+    /// Whether the request comes from the console's own page. It must have the header
+    /// `x-kvasir-console`, which another site can send only after a CORS preflight, and this server
+    /// allows none. The headers `sec-fetch-site` and `origin` are a second defence.
     static boolean isSameOrigin(Page.Request request) {
         String site = request.header("sec-fetch-site");
         String origin = request.header("origin");

@@ -58,7 +58,8 @@ final class DataCalls {
 
     private DataCalls() {}
 
-    /// A router's error has the status 200, like its response: it is a result for the page to show.
+    /// Makes the call through a router. If the router returns an error, the HTTP status is still
+    /// 200 and the error is in the body, because the page shows it as the call's result.
     static ApiResponse call(
             String name,
             Page.Request request,

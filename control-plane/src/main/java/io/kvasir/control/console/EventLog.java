@@ -28,7 +28,8 @@ final class EventLog {
 
     private final Deque<Event> events = new ArrayDeque<>();
 
-    /// Unlike a snapshot, this remembers a group while it has no leader.
+    /// The last known leader of each partition. Unlike a snapshot, this keeps the entry while the
+    /// partition has no leader, so that the election's event can name the former one.
     private final Map<PartitionId, GroupReport> led = new HashMap<>();
 
     private @Nullable ClusterSnapshot last;
@@ -93,7 +94,8 @@ final class EventLog {
         }
     }
 
-    /// Whether the process is younger than it was, or than the silence that has just ended.
+    /// Whether the node's process has restarted between two snapshots. It has if its uptime has
+    /// decreased, or if it is back after a silence that was longer than its uptime.
     private static boolean hasRestarted(ClusterSnapshot before, ClusterSnapshot now, NodeId node) {
         boolean returned =
                 before.health(node) == NodeHealth.DEAD && now.health(node) == NodeHealth.ALIVE;

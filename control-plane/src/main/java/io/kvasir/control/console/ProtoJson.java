@@ -9,8 +9,8 @@ import io.kvasir.proto.v1.Tag;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/// Protobuf's JSON mapping, without the policies and users' tags of tables: the right to view the
-/// console does not cover them.
+/// Protobuf's JSON mapping for the console. It omits resource policies and the tags that users have
+/// set, because the permission to view the console does not cover them.
 final class ProtoJson {
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer()

@@ -165,8 +165,8 @@ public final class RouterLinks
         return traffic;
     }
 
-    /// Sends a call once. It prefers one router, which therefore knows of the console's own
-    /// changes.
+    /// Sends a call to a router, without retries. Calls go to the same router while that keeps
+    /// reporting, so that a call sees the changes that the console's earlier calls made.
     ///
     /// @throws RequestFailedException if the call fails or its outcome is unknown
     ByteString call(ConsoleCall.Builder call) {
@@ -270,7 +270,7 @@ public final class RouterLinks
             end();
         }
 
-        /// The router stops cleanly.
+        /// A router completes its stream only when it stops cleanly, so it is no longer expected.
         @Override
         public void onCompleted() {
             if (report.hasServer()) {

@@ -33,7 +33,8 @@ record SingleSignOn(CodeFlow flow, Sessions sessions, IdentityTokens tokens, Sec
     /// A completed login, and the `sub` claim of its token.
     record Login(Session session, String subject) {}
 
-    /// On the configured host, because the callback needs the cookie that this page sets.
+    /// The URL that starts a login. It is on the host of the configured redirect URL, because the
+    /// callback on that host needs the cookie that the start page sets.
     String startUrl() {
         return flow.redirectUrl().resolve(START).toString();
     }
@@ -111,7 +112,8 @@ record SingleSignOn(CodeFlow flow, Sessions sessions, IdentityTokens tokens, Sec
                 Map.of("Location", location, "Set-Cookie", cookie, "Cache-Control", "no-store"));
     }
 
-    /// `Strict` would withhold the cookie when the issuer sends the browser back.
+    /// Formats a cookie. It has `SameSite=Lax`, because with `Strict` the browser would not send it
+    /// when the issuer redirects back to the console.
     private String cookie(String name, String value) {
         return prefix(name)
                 + value
@@ -128,7 +130,8 @@ record SingleSignOn(CodeFlow flow, Sessions sessions, IdentityTokens tokens, Sec
                 .findFirst();
     }
 
-    /// Browsers let no other host of the domain set a `__Host-` cookie.
+    /// The cookie's name and `=`. Over HTTPS the name starts with `__Host-`, so that browsers let
+    /// no other host of the domain set the cookie.
     private String prefix(String name) {
         return (isHttps() ? "__Host-" : "") + name + "=";
     }

@@ -34,7 +34,7 @@ final class TrafficHistory {
                     "rejected");
     private static final int PERCENTILES = 2;
 
-    /// The prefix that sets an operation apart from the tables.
+    /// The prefix of a key in `rings` that names an operation instead of a table.
     private static final String OPERATION = ":";
 
     private static final int MINUTE_SLOTS = 60 / SLOT_SECONDS;
@@ -46,7 +46,7 @@ final class TrafficHistory {
 
     private final Map<String, Ring> rings = new HashMap<>();
 
-    /// The slot that each position of the rings holds.
+    /// For each position in the rings, the number of the time slot whose values it holds.
     private final long[] slots = new long[SLOTS];
 
     /// The reports of the open slot, by router.

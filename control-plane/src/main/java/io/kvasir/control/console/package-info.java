@@ -1,4 +1,5 @@
-/// The read-only web console on a control plane's HTTP port, and its JSON documents.
+/// The web console on a control plane's HTTP port: its pages, its JSON documents, and the calls
+/// that it makes through routers.
 @NullMarked
 package io.kvasir.control.console;
 

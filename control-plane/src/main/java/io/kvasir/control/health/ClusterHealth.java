@@ -30,7 +30,8 @@ import java.util.function.Predicate;
 
 /// The health verdict that the command, the console and the metric share.
 public final class ClusterHealth {
-    /// A disk is nearly full below both limits, or when its node may be rejecting writes.
+    /// A disk is nearly full if its free space is below both this fraction and
+    /// [#DISK_FREE_BYTES_MIN], or so low that its node may be rejecting writes.
     private static final double DISK_FREE_SHARE_MIN = 0.05;
 
     private static final long DISK_FREE_BYTES_MIN = 5L << 30;
@@ -186,7 +187,9 @@ public final class ClusterHealth {
                         : "stop no other node until the repair ends; `kvasir operations` shows its progress");
     }
 
-    /// A leader that is cut off from the control plane still serves clients.
+    /// Whether a replica may have a leader that the control plane does not know of. A leader that
+    /// is cut off from the control plane sends no heartbeats but still serves clients, and its
+    /// followers still report that they follow it.
     private boolean mayHaveLeader(PartitionEntry entry, ReplicaId replica) {
         return switch (snapshot.health(replica.node())) {
             case UNKNOWN -> true;
@@ -249,7 +252,8 @@ public final class ClusterHealth {
                         + StreamGap.TAG);
     }
 
-    /// A hold may last for days, so it leaves the verdict alone.
+    /// Reports that the cluster level is held. This does not change the verdict, because an
+    /// operator may hold the level for days.
     private void noteHeldLevel() {
         if (!snapshot.levelHolders().isEmpty()) {
             String holders = HealthReports.named("control plane", snapshot.levelHolders());

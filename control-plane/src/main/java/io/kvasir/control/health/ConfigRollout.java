@@ -46,7 +46,8 @@ public record ConfigRollout(List<CheckedServer> servers) {
     private List<ServerProgress> progress(
             Set<String> roles, Function<ConfigState, DocumentState> part, long version) {
         Map<List<String>, ServerProgress> all = new LinkedHashMap<>();
-        // Later entries win: a restarted router may still have its silent former stream.
+        // The last entry for a server wins, so live servers are sorted last. After a restart, a
+        // router may be listed twice: once for its new stream, and once for the silent old one.
         Stream.concat(
                         sighted(),
                         servers.stream()
@@ -68,7 +69,8 @@ public record ConfigRollout(List<CheckedServer> servers) {
         return List.copyOf(all.values());
     }
 
-    /// Includes routers whose streams have ended.
+    /// Returns the routers that any control plane has seen and that have not stopped cleanly,
+    /// including those whose streams have ended.
     private Stream<CheckedServer> sighted() {
         return RouterSightings.expected(
                         servers.stream().flatMap(each -> each.check().getRoutersList().stream()))
@@ -94,7 +96,8 @@ public record ConfigRollout(List<CheckedServer> servers) {
         return state.getVersion() < version ? BEHIND : state.getProblem();
     }
 
-    /// Explains that a node has seen newer users than any router has returned since a recovery.
+    /// Returns an explanation if a recovery has lost the latest users: a node has seen a newer
+    /// version of them than the recovered control plane has been given by any router.
     public Optional<String> lostUsers(HeldConfig held) {
         return servers.stream()
                 .map(each -> each.check().getConfig().getUsersVersionSeen())
@@ -105,7 +108,8 @@ public record ConfigRollout(List<CheckedServer> servers) {
                                 .formatted(seen));
     }
 
-    /// Leaves servers that are down to other checks.
+    /// Returns a warning if the latest users or settings are not in force on every running server.
+    /// Servers that are down are ignored, because other checks report them.
     Optional<HealthProblem> problem(HeldConfig held) {
         List<CheckedServer> following =
                 servers.stream().filter(each -> each.check().hasConfig()).toList();

@@ -15,19 +15,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A control plane's last contact with each router. The leader combines the sightings of all
-/// control planes, so one that has restarted or was cut off neither hides a crash nor invents one.
+/// A control plane's record of its last contact with each router, which is called a *sighting*. The
+/// leader combines the sightings of all control planes. One control plane alone could be wrong:
+/// after a restart it does not know of a router that has crashed, and while it is cut off it takes
+/// running routers for crashed.
 public final class RouterSightings {
     /// A router that has not reported for this long counts as down.
     public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
-    /// A killed pod never returns.
+    /// How long a silent router is remembered. It must be forgotten eventually, because a pod that
+    /// was killed never returns.
     static final Duration RETENTION = Duration.ofHours(1);
 
     static final int ROUTERS_MAX = 1_000;
 
     private record Key(String id, String address) {
-        /// The default id identifies no router.
+        /// Whether both keys may belong to the same router. Many routers can have the default id
+        /// `router`, so with that id the host must match too.
         boolean mayBe(Key other) {
             return id.equals(other.id) && (!id.equals("router") || host().equals(other.host()));
         }
@@ -46,7 +50,9 @@ public final class RouterSightings {
     public synchronized void record(ServerInfo router, boolean expected, long nowNanos) {
         Key key = new Key(router.getId(), router.getGrpcAddress());
         if (!contacts.containsKey(key)) {
-            // It may have restarted at another address. A namesake that still runs reports again.
+            // A new router may be a known one that has restarted at another address, so stop
+            // expecting that one. If it is in fact another router with the same id, its next report
+            // makes it expected again.
             contacts.entrySet().stream()
                     .filter(each -> each.getKey().mayBe(key) && each.getValue().expected)
                     .map(Map.Entry::getKey)
@@ -89,7 +95,8 @@ public final class RouterSightings {
         return latest;
     }
 
-    /// The routers that the control planes among some servers expect, but that are not among them.
+    /// Returns the routers that are missing from a list of servers, although a control plane in
+    /// that list has seen them and they have not stopped cleanly.
     public static List<CheckedServer> missingFrom(List<CheckedServer> servers) {
         Map<String, RouterSighting> missing =
                 expected(servers.stream().flatMap(each -> each.check().getRoutersList().stream()));
@@ -122,8 +129,9 @@ public final class RouterSightings {
                                         + " crashed, or cut off from the control planes"));
     }
 
-    /// The ages were taken at slightly different times, so a stop outranks a report of about its
-    /// age.
+    /// Ranks the sightings of one router; the lowest counts. That is the most recent one, except
+    /// that a clean stop wins over a report that seems up to [#SILENCE_MAX] newer, because the
+    /// control planes measured the ages at slightly different times.
     private static long rank(RouterSighting sighting) {
         return sighting.getAgeMs() + (sighting.getExpected() ? SILENCE_MAX.toMillis() : 0);
     }

@@ -137,7 +137,8 @@ public final class ServerChecks {
                                         Instant.ofEpochMilli(firstMs))));
     }
 
-    /// Servers that do not report a setting, such as older ones, agree with all others.
+    /// Reports the settings that differ between servers of the same role. A server that does not
+    /// report a setting, such as an older one, is left out of that comparison.
     private void compareSettings(boolean isStretched) {
         for (var setting : index(check -> check.getSettingsMap().keySet()).entrySet()) {
             String key = setting.getKey();

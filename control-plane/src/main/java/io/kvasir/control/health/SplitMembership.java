@@ -59,7 +59,9 @@ public final class SplitMembership {
                 .toList();
     }
 
-    /// During a move neither side may have exactly the assigned members, so the nearer one stays.
+    /// Describes a split partition, and advises stopping the side whose members differ more from
+    /// the assigned replicas. An exact match is not required, because during a move neither side
+    /// may have one.
     private static HealthProblem ofPartition(PartitionEntry entry, Rivals rivals, String rest) {
         Side first = Side.of(rivals.first());
         Side second = Side.of(rivals.second());
@@ -75,9 +77,9 @@ public final class SplitMembership {
                         : lead > 0 ? only(first, second) : only(second, first));
     }
 
-    /// Nothing outside their own group assigns the control planes' members. But a side that the
-    /// other one counts as its members, and that has no further ones, is from before the group
-    /// grew.
+    /// Describes a split of the control planes' own group. It has no assigned members to compare
+    /// the sides with. But if one side's members are a subset of the other's, that side has the
+    /// membership from before the group grew, and is the one to stop.
     public static HealthProblem ofControlPlanes(Side first, Side second) {
         return problem(
                 "the control plane",
@@ -102,7 +104,8 @@ public final class SplitMembership {
                         + " now with SIGKILL (under `kvasir start`, the whole process), prevent a restart, and keep the data directory: writes that only this side acknowledged exist nowhere else; see docs/DISASTER-RECOVERY.md#split-membership");
     }
 
-    /// The servers that work for one side and not for the other.
+    /// Names the servers to stop in order to end `side`: its leader, and those of its followers
+    /// that do not also follow `other`.
     private static String only(Side side, Side other) {
         return side.following().stream()
                 .filter(id -> id.equals(side.leader()) || !other.following().contains(id))

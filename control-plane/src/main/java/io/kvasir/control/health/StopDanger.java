@@ -17,12 +17,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The reason why some partitions would accept no writes without a node and those in maintenance.
+/// The reason why a node is not safe to stop: some partitions would accept no writes without it.
+/// Nodes in maintenance count as stopped already.
 ///
 /// @param partitions how many are affected
 /// @param lasting whether it remains even once all leaders are elected and replicas have caught up
 public record StopDanger(String reason, int partitions, boolean lasting) {
-    /// A replica's use to a quorum, in rising order.
+    /// How much a replica can contribute to a quorum, from worst to best:
+    ///
+    /// - `OUT`: it is lost or corrupt, or its node is dead, stopping or in maintenance.
+    /// - `FULL`: its node's disk is so full that it may reject writes.
+    /// - `BEHIND`: it is not known to have caught up with a leader.
+    /// - `FIT`: none of these.
     private enum Fitness {
         OUT,
         FULL,
@@ -43,7 +49,9 @@ public record StopDanger(String reason, int partitions, boolean lasting) {
         Set<NodeId> blamed = new TreeSet<>();
         List<PartitionId> endangered = new ArrayList<>();
         for (PartitionEntry entry : snapshot.state().partitions().values()) {
-            // A replica that moves away is still a member, and a new one may join at any moment.
+            // Use the members that the leader reports, because a replica that is moving away still
+            // counts for the quorum. A replica that is assigned to the node but is not a member yet
+            // counts as one, because it may join at any moment.
             List<ReplicaId> members =
                     snapshot.group(entry.id())
                             .filter(GroupReport::isReady)

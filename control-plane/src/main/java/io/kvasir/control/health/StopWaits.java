@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The waits until nodes in maintenance are safe to stop. Each lasts only while it makes progress.
-/// Not thread-safe.
+/// The tracker of nodes in maintenance that are not yet safe to stop. A node's wait fails if the
+/// number of its obstacles stops falling: the partitions that it leads, and those that would accept
+/// no writes without it. Not thread-safe.
 public final class StopWaits {
-    /// Several times the longest backoff of a failed leadership transfer.
+    /// How long a wait may make no progress. This is several times the longest backoff of a failed
+    /// leadership transfer.
     private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
     /// The fewest obstacles so far, and when that number was reached.
@@ -21,7 +23,7 @@ public final class StopWaits {
 
     private final Map<NodeId, Progress> waits = new HashMap<>();
 
-    /// Gives the node's next wait its full time.
+    /// Forgets the node's progress, so that its next wait gets the whole of [#STALL_MAX].
     public void reset(NodeId node) {
         waits.remove(node);
     }

@@ -5,8 +5,9 @@ import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
 import java.util.Locale;
 
-/// The findings that leave the verdict alone, because rolling changes cause them while scripts wait
-/// for a healthy cluster.
+/// The health problems that are reported without changing the verdict. A rolling change causes them
+/// for a while, and a script that waits for a healthy cluster before its next step must not be
+/// blocked by them.
 public enum Warning {
     ROUTER_DOWN("start it; if it is gone for good, this warning ends after an hour"),
     USERS_DIFFER(

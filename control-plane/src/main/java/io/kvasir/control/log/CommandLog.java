@@ -127,7 +127,8 @@ public final class CommandLog implements AutoCloseable {
                 end(batch, new CommandResult.Unknown("closing"));
                 break;
             } catch (RuntimeException bug) {
-                // Callers must get a result. The stamps neutralize any stale entry.
+                // Every caller must get a result, even after a bug. Continuing is safe: an entry
+                // that was evaluated on a stale state has the wrong stamp, and is ignored.
                 LOG.error("Command batch failed: {}", batch, bug);
                 end(batch, new CommandResult.Unknown("internal error"));
             }

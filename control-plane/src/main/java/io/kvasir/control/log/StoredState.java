@@ -31,7 +31,8 @@ public final class StoredState {
         committed = snapshot;
     }
 
-    /// The data directory that a path names, itself or by its snapshot.
+    /// Returns the data directory for a path that names either the directory itself or the snapshot
+    /// file in it.
     public static Optional<Path> directory(Path path) {
         return path.endsWith(SnapshotFile.NAME)
                 ? Optional.ofNullable(path.toAbsolutePath().getParent())
@@ -72,8 +73,10 @@ public final class StoredState {
         }
     }
 
-    /// Leaves out the last entry's deletions and changes of rules, such as TTL. They could destroy
-    /// the items of a table that stayed in use, and the nodes report those that took effect.
+    /// Returns the state, but without the last entry's deletions of tables and changes of their
+    /// rules, such as TTL. That entry may never have committed, so applying those could destroy the
+    /// items of a table that stayed in use. If they did take effect, the nodes report them during
+    /// the recovery.
     ClusterState result() {
         List<StateRecord> kept = new ArrayList<>();
         committed

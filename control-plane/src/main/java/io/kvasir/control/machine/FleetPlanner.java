@@ -127,7 +127,8 @@ public final class FleetPlanner {
         if (staying.size() < wanted) {
             findSuccessor(staying);
         }
-        // Two voters are less available than one, so a sole voter waits for both others.
+        // A group of two voters fails if either does, so it is less available than a sole voter. A
+        // sole voter therefore waits until both new control planes are running.
         if (fleet.voters().size() > 1 || ready.size() >= Math.min(wanted, Fleet.REPLICATED)) {
             waiting.forEach(each -> steps.add(new Step.Vote(each.getId(), true)));
         }

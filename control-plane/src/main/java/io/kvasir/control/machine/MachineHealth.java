@@ -44,7 +44,9 @@ public final class MachineHealth {
                                         SelfCheck.getDefaultInstance())));
     }
 
-    /// Turns a warning into a fault where the cluster should have prevented it.
+    /// Adapts a problem to a cluster of machines. Expiring certificates and differing settings make
+    /// such a cluster degraded, because it should have prevented them itself. Their remedies differ
+    /// too.
     public static HealthProblem adapted(HealthProblem problem) {
         String reason = problem.getReason().replaceFirst("^warning: ", "");
         return switch (problem.getCode()) {

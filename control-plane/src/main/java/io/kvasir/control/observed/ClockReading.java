@@ -17,7 +17,8 @@ public record ClockReading(
         return ms + Duration.ofNanos(nowNanos - atNanos).toMillis();
     }
 
-    /// Whether this reading confirms that the earlier one was fresh on arrival.
+    /// Whether this reading confirms that the heartbeat with the earlier one got a prompt response,
+    /// and so cannot have been delayed for long.
     boolean vouchesFor(ClockReading before) {
         return promptMs == before.ms;
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param syncMicros the time to sync a small write
 /// @param pauseMicros the mean wait that pauses of its process cause for a request
 /// @param requestMicros the mean latency of its requests for single items; 0 if there were none
-/// @param peerMicros how much longer than at best each of a few peers took to respond to it
+/// @param peerMicros for each of a few peers, by how much its response time exceeded its best one
 /// @param peerPings its pings of those peers in about the last 20 s
 /// @param copying whether it sends or receives a snapshot
 /// @param avoided whether the last response that it got listed it as avoided

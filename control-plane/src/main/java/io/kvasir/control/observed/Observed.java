@@ -206,7 +206,9 @@ public final class Observed {
         return nowNanos - (last == null ? sinceNanos : lastWorkedNanos(last));
     }
 
-    /// Heartbeats do not count while the disk hangs, unless most disks do.
+    /// Returns when the node was last known to work, which is normally the time of its last
+    /// heartbeat. If its disk has hung for longer than [#HUNG_NANOS_MAX], it is when the hang
+    /// began. That applies only to a node that is judged slow, so not if most nodes' disks hang.
     private long lastWorkedNanos(NodeReport last) {
         long syncNanos = 1000 * last.delays().map(NodeDelays::syncMicros).orElse(0L);
         boolean hangs =

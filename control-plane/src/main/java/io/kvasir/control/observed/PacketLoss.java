@@ -13,16 +13,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// The rule that attributes lost pings to a node (decision 50). A ping does not show which end lost
-/// it, so a node is lossy if most of its paths are, and those between other nodes are not.
+/// The rule that attributes lost pings to a node (decision 50). A lost ping does not show which of
+/// the two nodes is at fault. A node is therefore blamed only if pings are lost on most of its
+/// paths to other nodes, and far more often than on the paths that do not involve it.
 final class PacketLoss {
-    /// Below this rate, loss does not reach the 99th percentile.
+    /// The lowest loss rate that counts. A lower one does not affect the 99th percentile of
+    /// latency.
     private static final double RATE_MIN = 0.01;
 
     private static final int LOST_MIN = 6;
     private static final int USUAL_FACTOR = 6;
 
-    /// Applies to a node that is avoided already, so that noise on other paths does not clear it.
+    /// Replaces [#USUAL_FACTOR] for a node that is already avoided. It is lower, so that a few
+    /// chance losses on other paths do not make the node look healthy again.
     private static final int AVOIDED_FACTOR = 2;
 
     private PacketLoss() {}
@@ -55,7 +58,7 @@ final class PacketLoss {
 
     private static Optional<Outlier> judge(
             NodeId node, int factor, List<Pings> own, Map<Set<NodeId>, Pings> paths) {
-        // Its worst path may lead to the node that is at fault.
+        // Leave out the node's worst path, because the node at its other end may be at fault.
         Pings seen = best(own, own.size() - 1);
         if (seen.lost() < LOST_MIN
                 || seen.lossRate() < RATE_MIN
@@ -69,7 +72,8 @@ final class PacketLoss {
                         .map(Map.Entry::getValue)
                         .toList();
         Pings usual = best(others, (others.size() + 1) / 2);
-        // Assumes one more loss, because a few pings without any prove little.
+        // Add one lost ping to the usual rate. A few pings without a loss do not prove that the
+        // rate is zero, and any loss would exceed a multiple of zero.
         return seen.lossRate() > factor * usual.plus(new Pings(1, 1)).lossRate()
                 ? Optional.of(new Outlier(Cause.LOSS, percent(seen), percent(usual)))
                 : Optional.empty();

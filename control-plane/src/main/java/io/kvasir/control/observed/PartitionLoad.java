@@ -22,7 +22,8 @@ public record PartitionLoad(ReplicaLoad leader, ReplicaLoad busiestFollower, dou
         return leader.writeUnits();
     }
 
-    /// Whether the keys that the leader samples can stand for the reads of all replicas.
+    /// Whether the leader serves enough reads for its sample of keys to represent the reads of all
+    /// replicas.
     public boolean isSampledByLeader() {
         return leader.readUnits() >= Math.max(writeUnits(), busiestFollower.readUnits() / 4);
     }

@@ -87,7 +87,9 @@ public final class RivalLeaders {
                 after.isEmpty() ? disputes.minus(node) : disputes.plus(node, after));
     }
 
-    /// The known rival is needed because leaders with equal terms take turns as the highest.
+    /// Returns the nodes that may be this node's rival: the one from its existing dispute, and the
+    /// leader with the highest term. The latter is not enough: if two leaders have equal terms, the
+    /// one that reported last counts as the highest, and that may be this node.
     private static Stream<NodeId> candidates(
             NodeId node, @Nullable Dispute known, @Nullable GroupReport highest) {
         return Stream.concat(

@@ -25,18 +25,20 @@ public final class SlowNodes {
     /// An outlier exceeds both this delay and a multiple of the cluster's median.
     private static final long DELAY_MICROS_MIN = 25_000;
 
-    /// Neither a start nor a copy explains a sync that takes this long.
+    /// A sync that takes longer than this counts even if the node has just started or is
+    /// transferring a snapshot, which excuse shorter delays.
     private static final long HUNG_MICROS = 5_000_000;
 
     private static final int MEDIAN_FACTOR = 5;
     private static final long STRAIN_MICROS_MIN = 5_000;
 
-    /// A report with an outlier adds one to a node's score, and any other subtracts one. One long
-    /// pause shows in two reports at most.
+    /// The score at which a node counts as slow. Each report in which the node is an outlier adds
+    /// one to its score, and any other report subtracts one. A single long pause shows in at most
+    /// two reports, so it is not enough.
     private static final int SLOW_SCORE = 4;
 
-    /// How long a node must be well before it is used again. Doubles with each relapse, since a
-    /// node may look well only because it is avoided.
+    /// How long a slow node must look healthy before it is used again. The time doubles with each
+    /// relapse, because a node may look healthy only while it is avoided.
     private static final Duration PROBATION = Duration.ofSeconds(30);
 
     private static final int DOUBLINGS_MAX = 3;
@@ -218,7 +220,9 @@ public final class SlowNodes {
         return outliers;
     }
 
-    /// A slow observer sees all peers as slow, so a majority of at least two must agree.
+    /// Returns each node's delay as its peers see it: the highest value that a majority of its
+    /// observers reach, or 0 if it has fewer than two. One observer is not enough, because a node
+    /// that is slow itself sees all its peers as slow.
     private static Map<NodeId, Long> seenByPeers(Map<NodeId, NodeDelays> all) {
         Map<NodeId, List<Long>> seen = new HashMap<>();
         all.keySet().forEach(node -> seen.put(node, new ArrayList<>()));

@@ -60,7 +60,8 @@ public record ClusterOperation(
     public record Key(Kind kind, String subject, String goal) {}
 
     public Key key() {
-        // The goal of a repair changes with each replica that it removes or adds.
+        // The goal of a repair changes with each replica that it removes or adds. A move or repair
+        // is therefore identified by the state version in which it was first seen.
         return new Key(
                 kind,
                 subject,

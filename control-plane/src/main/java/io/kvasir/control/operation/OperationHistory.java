@@ -35,7 +35,9 @@ public record OperationHistory(
         return observed(now, at, snapshot);
     }
 
-    /// A split stays one operation even if its child loses its first leader.
+    /// Returns the history in which the operations `now` are running. A split that had ended can
+    /// appear again if its child loses its first leader. It is then removed from the ended
+    /// operations, so that it is listed only once.
     OperationHistory observed(List<ClusterOperation> now, Instant at, ClusterSnapshot snapshot) {
         SequencedMap<ClusterOperation.Key, ClusterOperation> next = new LinkedHashMap<>();
         Deque<ClusterOperation> over = new ArrayDeque<>(ended);

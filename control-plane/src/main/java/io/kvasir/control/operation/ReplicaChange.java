@@ -7,7 +7,8 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import java.util.List;
 
-/// The state of a move or repair, which outlasts its steps and the partition's leaders.
+/// The state of a move or repair. It is carried from one scan to the next, so that the operation
+/// remains the same through all its steps and through changes of the partition's leader.
 ///
 /// @param version that of the cluster state in which it was first seen
 /// @param joining the new replicas that do not vote yet
@@ -17,7 +18,8 @@ record ReplicaChange(
         implements Ending {
     /// The state after a ready leader's report.
     ReplicaChange next(PartitionEntry entry, GroupReport group) {
-        // A leader lists a member before its addition has committed, but not as caught up.
+        // A leader lists a new member before its addition has committed. A joining replica
+        // therefore counts as joined only once the leader also lists it as caught up.
         return new ReplicaChange(
                 partition,
                 version,

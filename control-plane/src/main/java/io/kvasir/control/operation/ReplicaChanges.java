@@ -124,7 +124,9 @@ record ReplicaChanges(ClusterSnapshot snapshot, int factor, Instant now) {
                 .filter(_ -> entry.replicas().size() < factor);
     }
 
-    /// A dead node reports nothing, so its replicas remain until their successors vote.
+    /// Returns the drain of a node, or empty once it holds no replica. A dead node reports no
+    /// replicas, so those that are assigned to it, or are still members of their groups, are
+    /// counted too.
     private Optional<ClusterOperation> drain(NodeId node, List<ClusterOperation> changes) {
         int assigned = snapshot.state().replicasOn(node);
         long leaving =

@@ -42,11 +42,13 @@ public final class Planner {
         ReplicaRepair.plan(overview, limits, moves, targets, draft);
         NodeEvacuation.plan(overview, limits.elastic(), moves, targets, draft);
         LeaderZone.plan(overview, draft);
-        // One stage per plan: each must see the state that the previous one leaves.
+        // Each of the following stages runs only if the earlier ones planned nothing, because it
+        // must see the state that their actions leave.
         if (!draft.hasActions()) {
             ZoneSpread.plan(overview, moves, targets, draft);
         }
-        // A node that has not reported yet would look empty.
+        // Do not rebalance until all nodes have reported, because one that has not would look
+        // empty.
         boolean balances = limits.elastic().automaticBalance() && !overview.hasUnreportedNodes();
         ElasticLimits elastic = Saturation.of(overview, limits.elastic()).limits();
         ProjectedUsage holdings = ProjectedUsage.of(overview, elastic);

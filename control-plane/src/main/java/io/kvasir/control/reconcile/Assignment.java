@@ -158,7 +158,8 @@ public record Assignment(
         boolean mayRunUnreported =
                 entry.replicas().stream()
                         .anyMatch(each -> snapshot.health(each.node()) == NodeHealth.UNKNOWN);
-        // A member that is to leave may hold the last sound copy.
+        // If all desired replicas are corrupt, change nothing: a member that is about to be removed
+        // may hold the last sound copy.
         boolean noneIsSound =
                 entry.replicas().stream().allMatch(each -> snapshot.isCorrupt(entry.id(), each));
         if (mayRunUnreported || noneIsSound) {
@@ -166,7 +167,8 @@ public record Assignment(
         }
         List<ReplicaId> present =
                 snapshot.group(entry.id()).map(GroupReport::members).orElse(List.of());
-        // Leaders add replicas in this order, and would never get past one that is down.
+        // Sort new replicas on dead nodes last. A leader adds replicas in this order, and would
+        // otherwise wait for the dead one forever.
         List<ReplicaId> wanted = new ArrayList<>(entry.replicas());
         wanted.sort(
                 Comparator.comparing(each ->

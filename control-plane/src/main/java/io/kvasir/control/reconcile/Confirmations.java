@@ -73,7 +73,8 @@ final class Confirmations {
         return commands;
     }
 
-    /// Whether a change is complete once partitions have the rules, even during a backfill.
+    /// Whether the table has a pending change of its stream or managed state. Such a change is
+    /// complete as soon as all partitions have the new rules, even if a backfill is still running.
     private static boolean awaitsRules(Table table) {
         return table.managed().rulesPending()
                 || table.stream().filter(each -> each.state().isUnderWay()).isPresent();
@@ -206,7 +207,8 @@ final class Confirmations {
     }
 
     /// Whether an eventually consistent read on a lagging follower could still find the table's
-    /// items. A dead follower has been without a leader for so long that it serves no reads.
+    /// items. A follower on a dead node is ignored: it has been without a leader for so long that
+    /// it serves no reads.
     private static boolean mayStillRead(
             ClusterSnapshot snapshot,
             PartitionId partition,

@@ -27,9 +27,10 @@ public record MergeAssignment(MergeEntry entry, Partition right) {
                                         snapshot.group(right.id()).map(GroupReport::leader))));
     }
 
-    /// Whether all replicas of a split's child exist. Each node creates the child from the parent's
-    /// keys, which an earlier merge would take back. A sealed partition is already being merged,
-    /// and waits for that.
+    /// Whether all replicas of the right partition exist, if a split created it. Each node creates
+    /// its replica of a split's child from the parent's data, so a merge must not give those keys
+    /// back to the parent before then. If the partition is already sealed, the merge has begun and
+    /// must continue, so the result is true.
     private static boolean allReplicasExist(ClusterSnapshot snapshot, PartitionEntry right) {
         Optional<GroupReport> group = snapshot.group(right.id());
         return right.origin().isEmpty()

@@ -33,7 +33,8 @@ public final class Scrubs {
     private final Map<NodeId, Map<Long, ScrubReport>> reports = new HashMap<>();
     private final Map<Long, ScrubRecord> latest = new HashMap<>();
 
-    /// The end of the first of each partition's consecutive incomplete scrubs.
+    /// For each partition whose last scrub was incomplete, when the first scrub of that unbroken
+    /// series of incomplete ones ended.
     private final Map<Long, Long> incompleteSinceMs = new HashMap<>();
 
     /// The `first_slice_min` of each request; 0 until the partition's leader has reported.
@@ -103,7 +104,8 @@ public final class Scrubs {
         return Stream.concat(withoutMajority(snapshot), incomplete(snapshot));
     }
 
-    /// Any restart can interrupt a scrub, so the verdict changes only once one is overdue.
+    /// Reports incomplete scrubs. Any restart can interrupt a scrub, so the cluster counts as
+    /// degraded only once one has been incomplete for [#INCOMPLETE_MAX].
     private Stream<HealthProblem> incomplete(ClusterSnapshot snapshot) {
         long dueMs = snapshot.now().minus(INCOMPLETE_MAX).toEpochMilli();
         List<Long> overdue = ids(snapshot).filter(id -> isUnfinishedSince(id, dueMs)).toList();

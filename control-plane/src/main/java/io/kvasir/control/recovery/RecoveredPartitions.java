@@ -140,7 +140,9 @@ final class RecoveredPartitions {
         add(best, free, best.members());
     }
 
-    /// Gives damaged replicas the keys that no sound one holds. A salvage finds them by their ids.
+    /// Adds the partitions that have only damaged replicas, for the keys that no sound replica
+    /// holds. They keep their ids, so that `kvasir partition recover` can find and salvage those
+    /// replicas later.
     private void placeDamaged(List<Survivor> damaged, MapUpdate map) {
         List<Survivor> candidates =
                 damaged.stream()
@@ -226,7 +228,8 @@ final class RecoveredPartitions {
                 .toList();
     }
 
-    /// Keeps the map's partitions where they fit, so that they serve again if their nodes return.
+    /// Covers a key range that no running node holds with the partitions of the old map. One that
+    /// lies wholly in the gap keeps its id, so that it serves again if its nodes return.
     private void fill(KeyRange gap, MapUpdate map) {
         if (survivors.values().stream()
                 .flatMap(List::stream)

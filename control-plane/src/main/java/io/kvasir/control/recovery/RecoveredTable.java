@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /// win: an old map would otherwise drop a newer index or stream, or expire items after TTL was
 /// disabled.
 final class RecoveredTable {
-    /// Exceeds the rules versions that only missing nodes can know.
+    /// How far a recovered table's rules version lies above the highest known one. A node that has
+    /// not reported may have seen a higher version than the others.
     private static final long VERSION_MARGIN = 1_000;
 
     private static final Duration DELETED_RETENTION = Duration.ofHours(1);
@@ -92,7 +93,8 @@ final class RecoveredTable {
         }
     }
 
-    /// An index that partitions do not maintain is stale, so its deletion is completed.
+    /// Takes the indexes from the rules. An index that is only in the map is no longer maintained
+    /// by the partitions, so it is stale and is marked for deletion.
     private static void mergeIndexes(Table.Builder table, TableRules rules) {
         Map<String, Index> indexes = new LinkedHashMap<>();
         table.getIndexesList()
@@ -111,7 +113,8 @@ final class RecoveredTable {
             if (ruled.getState() == IndexState.INDEX_CREATING
                     && rules.getWriteMode() != WriteMode.WRITE_MODE_FILLING
                     && table.getState() == TableState.CREATING) {
-                // Only a table in use has a backfill, which a new table would skip.
+                // An index with a backfill shows that the table was already in use. If the table
+                // stayed CREATING, the backfill would be skipped, as it is for any new table.
                 table.setState(TableState.ACTIVE);
             }
         }

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 /// The tables of a map, checked against the keyspaces that nodes hold. A keyspace without a table
 /// is reported, and neither dropped nor reused.
 final class RecoveredTables {
-    /// Exceeds the keyspaces of newer tables that are still empty, and so unknown to nodes.
+    /// The number of keyspace ids that are skipped after the highest known one. They may belong to
+    /// tables that are newer than the map and still empty, of which no node knows.
     private static final int KEYSPACE_MARGIN = 1 << 16;
 
     private final Map<Integer, TableRules> rules = new TreeMap<>();
@@ -53,8 +54,8 @@ final class RecoveredTables {
         Map<String, Table> tables = new TreeMap<>();
         for (Table table : request.getMap().getTablesList()) {
             if (!KeyCandidates.allow(sample(table.getKeyspace()), table.getKeySchema())) {
-                // A deposed control plane can have given the keyspace to a table that never
-                // existed.
+                // The map may come from a deposed control plane, which gave this keyspace to a
+                // table whose creation never committed.
                 findings.addRisks(
                         "table "
                                 + table.getName()
@@ -165,7 +166,8 @@ final class RecoveredTables {
                 + KeyCandidates.text(key);
     }
 
-    /// The reason why the items do not determine their key.
+    /// Returns why the sampled items cannot confirm the key of an adopted table, or empty if they
+    /// allow only one key.
     private Optional<String> doubt(int keyspace) {
         StoredKeys sample = sample(keyspace);
         if (sample.getItems() == 0) {
@@ -182,7 +184,7 @@ final class RecoveredTables {
                 sample.getItems() > 0
                         ? KeyCandidates.text(sample)
                         : String.join(",", rules(keyspace).getKeyAttributesList());
-        // Only leaders count items.
+        // Only leaders count items, so the count can be 0 although items were sampled.
         long count = items.getOrDefault(keyspace, 0L);
         return "keyspace %s (%s%s) belongs to no table of the map; pass an old control plane's data directory as --map, or --adopt it"
                 .formatted(
@@ -196,7 +198,8 @@ final class RecoveredTables {
     private void adopt(
             int keyspace, CreateTableRequest wanted, Map<String, Table> tables, Instant now) {
         String subject = "keyspace " + new KeyspaceId(keyspace) + " cannot be adopted: ";
-        // Its nodes may be down, so any that the cluster can have allocated is accepted.
+        // The nodes that hold the keyspace may be down, so it need not have been reported. Any id
+        // that the cluster can have allocated is accepted.
         int counter = Integer.reverse(keyspace);
         if (owned.contains(keyspace)
                 || dropped.contains(keyspace)

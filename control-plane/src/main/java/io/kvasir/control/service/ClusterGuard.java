@@ -18,8 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// An interceptor that makes a control plane unavailable to the routers of another cluster. After
-/// it has lost its state, those are all routers, and they keep serving from their maps.
+/// An interceptor that makes a control plane unavailable to the routers of another cluster. A
+/// control plane that has lost its state has lost its cluster id too, so it rejects all the routers
+/// of its former cluster. They keep serving from the maps that they have.
 public final class ClusterGuard implements ServerInterceptor {
     private final Supplier<ClusterState> state;
 

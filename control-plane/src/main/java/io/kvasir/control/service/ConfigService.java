@@ -37,7 +37,8 @@ import java.util.function.Supplier;
 
 /// The kvasir.internal.v1.ConfigStore service.
 public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
-    /// Twice the time in which a router fetches and reports.
+    /// The longest wait for the servers to confirm a change: twice the time that a router needs to
+    /// fetch it and report back.
     private static final long ROLLOUT_MILLIS_MAX = 6_000;
 
     private static final long ROLLOUT_POLL_MILLIS = 100;
@@ -155,7 +156,8 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
                 .build();
     }
 
-    /// A change would overwrite a copy that is about to be restored.
+    /// Rejects a change while a running server has a newer copy of the users or settings than the
+    /// recovered control plane. The change would overwrite that copy before it is restored.
     private void requireRestored(HeldConfig held) {
         for (CheckedServer each : rollout().servers()) {
             ConfigState copy = each.check().getConfig();
@@ -170,7 +172,9 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
         }
     }
 
-    /// Never fails, and leaves time for the response, because the change is committed.
+    /// Waits until no server is behind, and returns their progress. The change is already
+    /// committed, so a timeout is not an error, and the wait uses at most half of the call's
+    /// remaining time.
     private static List<ServerProgress> await(Supplier<List<ServerProgress>> progress) {
         Deadline call = Context.current().getDeadline();
         long millis = call == null ? Long.MAX_VALUE : call.timeRemaining(TimeUnit.MILLISECONDS) / 2;

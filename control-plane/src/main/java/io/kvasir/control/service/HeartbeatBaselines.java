@@ -13,12 +13,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// The acknowledged reports of each node, on which its next heartbeat may build. Thread-safe.
+/// The acknowledged reports of each node, its *baselines*. A heartbeat names one of them, and lists
+/// only the tables that have changed since. Thread-safe.
 public final class HeartbeatBaselines {
     private record Baseline(long id, NodeReport report) {}
 
-    /// The latest report, then its own baseline, which the node names again if the response is
-    /// lost.
+    /// For each node, its latest report and the baseline on which that was built. The second is
+    /// kept because the node names it again if the response to the latest heartbeat is lost.
     private final Map<NodeId, List<Baseline>> byNode = new ConcurrentHashMap<>();
 
     private final AtomicLong ids;
@@ -52,8 +53,9 @@ public final class HeartbeatBaselines {
         return ofNode(request).filter(known -> known.id == request.getBaseline());
     }
 
-    /// Makes a report its node's baseline, and returns its id. Returns 0 while an older control
-    /// plane could become the leader, because that would take a delta for a complete report.
+    /// Makes a report its node's baseline, and returns its id. While an older control plane could
+    /// become the leader, this returns 0, so that the node keeps sending complete reports. That
+    /// leader would mistake a delta for a complete report.
     long acknowledge(HeartbeatRequest request, NodeReport report, ClusterState state) {
         Baseline latest = new Baseline(ids.incrementAndGet(), report);
         byNode.put(report.node().id(), Stream.concat(Stream.of(latest), named(request)).toList());

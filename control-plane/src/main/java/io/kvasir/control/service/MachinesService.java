@@ -196,7 +196,8 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         return update.build();
     }
 
-    /// Only an empty control plane takes a seed, and only from the machine that is its sole voter.
+    /// Stores the initial registry that a machine has sent. It is accepted only while the control
+    /// plane has no registry, and only from the machine that is its sole voter.
     private void seed(RefreshRequest request) throws InterruptedException {
         Fleet now = fleet.get();
         if (signer.isPresent()
@@ -267,7 +268,9 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         return list.build();
     }
 
-    /// With fewer than three nodes, no median is better than the leader's clock.
+    /// Whether the leader knows the time well enough to judge tokens and certificates. It needs the
+    /// median of the nodes' clocks, unless there are fewer than three nodes. Their median would be
+    /// no more reliable than its own clock.
     private static boolean knowsTime(Fleet now) {
         return now.snapshot().state().nodes().size() < 3
                 || ClusterTime.of(now.snapshot()).isPresent();

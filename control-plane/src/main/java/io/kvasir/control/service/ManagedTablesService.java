@@ -140,8 +140,8 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 () -> {
                     gate.requireLeading();
                     waits.awaitLevel(Level.CHANGE_LOG);
-                    // Without auto scaling, whose units must not be copied to backups and other
-                    // regions.
+                    // The response has the stored capacity, not the units that auto scaling
+                    // computes. Those must not be copied to backups and other regions.
                     return TableResponse.newBuilder()
                             .setTable(
                                     ClusterCodec.toWire(regions.withStatus(sizes.of(call.call()))))

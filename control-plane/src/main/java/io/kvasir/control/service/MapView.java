@@ -32,7 +32,8 @@ public record MapView(ClusterState state, Observed observed) {
         return update.build();
     }
 
-    /// The full map for a watcher that has the tables of this version.
+    /// The periodic full map for a watcher that already has the tables of this version, which are
+    /// therefore left out.
     MapUpdate refresh() {
         return withoutTables().setTableDelta(true).build();
     }

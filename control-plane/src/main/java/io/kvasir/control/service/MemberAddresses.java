@@ -11,12 +11,14 @@ public final class MemberAddresses {
 
     private volatile boolean advertised;
 
-    /// Declares that others can reach even a sole voter at its address here.
+    /// Declares that the addresses are reachable from other machines, even if there is only one
+    /// voter.
     public void advertise() {
         advertised = true;
     }
 
-    /// A sole voter may know only the address that it binds.
+    /// Whether the addresses can be passed on to other servers. A sole voter may know only the
+    /// address that it binds, which others may be unable to reach.
     boolean areReachable() {
         return advertised || addresses.size() > 1;
     }

@@ -47,8 +47,9 @@ import java.util.stream.Collectors;
 final class NodeReports {
     private NodeReports() {}
 
-    /// @param baseline the replicas of the report that the heartbeat names as its baseline; if it
-    ///   names none, of any earlier report, to share its unchanged tables
+    /// @param baseline the replicas of the report that the heartbeat names as its baseline. For a
+    ///   complete report they can be those of any earlier one, and only serve to share the memory
+    ///   of unchanged tables.
     static NodeReport fromWire(
             HeartbeatRequest wire, Map<PartitionId, ReplicaReport> baseline, long atNanos) {
         NodeReport report =
@@ -231,7 +232,8 @@ final class NodeReports {
                     .merge()
                     .ifPresent(merge ->
                             merge.right().replicas().forEach(replica -> named.add(replica.node())));
-            // Include departing members: a new replica gets its snapshot from any leader.
+            // Include the members that are leaving: one of them may be the leader from which a new
+            // replica must fetch its snapshot.
             snapshot.group(assignment.partition().id())
                     .ifPresent(group -> {
                         named.add(group.leader());

@@ -55,7 +55,7 @@ public final class StrongRegions {
                         + TimeUnit.MILLISECONDS.toNanos(CallTimeouts.millis(TIMEOUT_MILLIS));
         for (var error = error(table, regions); error.isPresent(); error = error(table, regions)) {
             if (cluster.nowNanos() - end >= 0) {
-                // Terraform retries this for half an hour.
+                // The code is `TABLE_IN_USE` because Terraform retries that error for half an hour.
                 throw new RequestFailedException(
                         ErrorCode.TABLE_IN_USE, rejection(table, error.get()));
             }

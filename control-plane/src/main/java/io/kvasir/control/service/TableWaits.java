@@ -66,8 +66,8 @@ public final class TableWaits {
         awaitAbsent(name, TableEntry::isDeleted);
     }
 
-    /// Waits until a deleted table is no longer retained for its archive, so that its name is free
-    /// as soon as that of any other. On timeout it returns.
+    /// Waits until a deleted table is no longer retained for its archive. Its name then becomes
+    /// free as quickly as that of any other deleted table. On timeout it returns.
     void awaitArchived(TableName name) throws InterruptedException {
         awaitAbsent(name, entry -> entry.table().managed().retainedUntil().isPresent());
     }

@@ -396,7 +396,7 @@ public final class ClusterState {
             return;
         }
         partitions = partitions.minus(id);
-        // Another partition may have taken over the start in the same entry.
+        // Another partition may have been given this start key by the same log entry.
         if (id.equals(byStart.get(entry.range().start()))) {
             byStart = byStart.minus(entry.range().start());
         }

@@ -77,8 +77,8 @@ public sealed interface Command {
         }
     }
 
-    /// @param scaled the table with the units that auto scaling gives it now, which it keeps if the
-    ///   change disables that
+    /// @param scaled the table with the capacity that auto scaling currently gives it. If the
+    ///   change disables auto scaling, the table keeps that capacity.
     record UpdateTable(TableName name, TableChange change, Instant at, Optional<Table> scaled)
             implements Command {
         public UpdateTable(TableName name, TableChange change, Instant at) {
@@ -229,7 +229,7 @@ public sealed interface Command {
     /// @param zone empty for no preference
     record SetLeaderZone(String zone) implements Command {}
 
-    /// @param until the epoch ends the maintenance
+    /// @param until when the maintenance ends; `Instant.EPOCH` ends it now
     record SetMaintenance(NodeId node, Instant until) implements Command {}
 
     record RaiseReplicationFactor(int factor) implements Command {}
@@ -243,7 +243,7 @@ public sealed interface Command {
         }
     }
 
-    /// Takes what a recovery has lost from a server's copy.
+    /// Restores the users or settings that a recovery has lost, from a server's copy of them.
     record RestoreConfig(ClusterId cluster, HeldConfig copy) implements Command {}
 
     /// @param version that of the registry which it replaces

@@ -5,9 +5,9 @@ public enum Formation {
     /// No leader has reported the formed group yet, so it must not be changed.
     PENDING,
 
-    /// Formed, and still has its initial members. One that never created its replica, because it
-    /// was down, creates it as a voting initial member: it has made no promise that it could have
-    /// forgotten.
+    /// The group has formed, and still has its initial members. An initial member that was down,
+    /// and so never created its replica, creates it as a voter. That is safe because it has never
+    /// voted or acknowledged an entry, so it cannot have forgotten either.
     FOUNDERS,
 
     /// Its members or range have changed, or it came from a split. A missing replica starts as a

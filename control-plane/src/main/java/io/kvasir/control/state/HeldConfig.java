@@ -35,8 +35,9 @@ public record HeldConfig(ConfigDocument users, ConfigDocument settings, long rec
         return other.getVersion() > one.getVersion() ? other : one;
     }
 
-    /// Whether a copy has a version that was lost before the last recovery. A change after the
-    /// recovery has a higher version, and so ends this.
+    /// Whether a server's copy is newer than the cluster's own document and dates from before the
+    /// last recovery, which means that the recovery lost it. Any change after the recovery gives
+    /// the document a higher version than such a copy, and the result is then false.
     public boolean misses(ConfigDocument own, long copyVersion) {
         return own.getVersion() < copyVersion && copyVersion < recoveredVersion;
     }

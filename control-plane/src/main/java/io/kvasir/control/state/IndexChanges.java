@@ -49,7 +49,8 @@ final class IndexChanges {
         state.requireLevel(Level.INDEXES, "Secondary indexes");
         if (entry.table().state() == Table.State.CREATING
                 && entry.table().managed().rulesVersion() != 0) {
-            // The indexes of a new table are not backfilled.
+            // An index that is added while the table is CREATING would not be backfilled, although
+            // this table may already have items.
             throw new RequestFailedException(
                     ErrorCode.TABLE_IN_USE, "Table is being created: " + entry.table().name());
         }
@@ -167,7 +168,8 @@ final class IndexChanges {
             if (index.state() != Index.State.CREATING) {
                 continue;
             }
-            // All partitions must reject invalid writes before clients see the index as active.
+            // A backfilled global index needs one more round of rules, which makes it active on the
+            // partitions. All of them must reject invalid writes before clients see it as active.
             settled =
                     isNew || !index.isGlobal() || index.number() == entry.indexFilled()
                             ? replaced(settled, index.in(Index.State.ACTIVE))

@@ -80,8 +80,9 @@ public final class ManagedChanges {
         };
     }
 
-    /// Records a user's change of a replica's shared settings. The new revision keeps a router that
-    /// has not seen the change from overwriting it with another region's earlier one.
+    /// Records that a user has changed settings that a global table shares between its regions.
+    /// This raises the revision, so that a router which has not yet seen the change cannot
+    /// overwrite it with an earlier change from another region.
     static TableEntry updated(ClusterState state, TableEntry entry, Command.UpdateTable update) {
         ManagedState now = entry.table().managed();
         List<String> names = SharedSettingNames.of(update.change());
@@ -100,7 +101,8 @@ public final class ManagedChanges {
         return with(entry, now.withReplication(stored.afterChange(times)));
     }
 
-    /// A table with recovery is frozen and retained, so that the archive gets its last writes.
+    /// Marks a table as deleted. If it has point-in-time recovery, it rejects writes but keeps its
+    /// data for a while, so that its last writes can still be archived.
     static TableEntry deleted(TableEntry entry, Instant at) {
         if (entry.isDeleted()) {
             // A retry after a lost response.
@@ -109,7 +111,8 @@ public final class ManagedChanges {
         Table table = entry.table();
         ManagedState now = table.managed();
         if (!now.strongReplicas().isEmpty()) {
-            // A caller who means one region would delete the items of all.
+            // All regions share this table's data, so a caller who meant to delete it in one region
+            // would delete it in all.
             throw new InvalidArgumentException(
                     "Table "
                             + table.name()

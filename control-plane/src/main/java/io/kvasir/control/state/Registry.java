@@ -34,8 +34,8 @@ public record Registry(StoredRegistry stored) {
         return machines().stream().filter(each -> each.getId().equals(id)).findFirst();
     }
 
-    /// Whether a node may receive replicas. Single copies stay with the single control plane, so
-    /// that the cluster depends on one machine instead of two.
+    /// Whether a node may receive replicas. With a replication factor of 1, only the machine that
+    /// runs the control plane may, so that the cluster depends on one machine instead of two.
     public boolean mayHoldData(NodeId node, int replicationFactor) {
         return !exists()
                 || machine(node.value())
@@ -57,7 +57,8 @@ public record Registry(StoredRegistry stored) {
         return changed(next -> replace(next, machine));
     }
 
-    /// The next version, without the machine's key and the unused secrets that it may know.
+    /// Returns the next version, in which the machine is removed. The join tokens and any authority
+    /// that does not sign yet are dropped too, because the machine may know their secrets.
     public Registry revoking(Machine machine) {
         return changed(next -> {
             replace(next, machine.toBuilder().setState(State.REMOVED));

@@ -43,7 +43,7 @@ public sealed interface StateRecord {
 
     record LeaderZonePut(String zone) implements StateRecord {}
 
-    /// @param until the epoch ends the maintenance
+    /// @param until when the maintenance ends; `Instant.EPOCH` ends it now
     record MaintenancePut(NodeId node, Instant until) implements StateRecord {}
 
     record ReplicationFactorPut(int factor) implements StateRecord {}

@@ -16,10 +16,12 @@ import java.time.Duration;
 
 /// The encoding of the rules that a table's partitions must apply.
 public final class TableRulesCodec {
-    /// The longest outage of an archive that causes no gap.
+    /// How long the change log is kept for backups. An archive can be unavailable for this long
+    /// without missing a change.
     static final Duration BACKUP_LOG_RETENTION = Duration.ofHours(6);
 
-    /// The longest absence of a region that needs no catch-up scan.
+    /// How long the change log is kept for other regions. A region that is absent for longer must
+    /// catch up by a scan.
     private static final Duration REGION_LOG_RETENTION = Duration.ofHours(24);
 
     private TableRulesCodec() {}
@@ -46,7 +48,7 @@ public final class TableRulesCodec {
                 .build();
     }
 
-    /// Partitions open its shards.
+    /// The rule for a stream. It names no shards, because the partitions open those themselves.
     private static StreamRule rule(ChangeStream stream) {
         return StreamRule.newBuilder()
                 .setNumber(stream.number())

@@ -55,7 +55,8 @@ public record ClusterSnapshot(
         return observed.health(node, nowNanos, silenceMax);
     }
 
-    /// The preferred leader, unless it is avoided or dead. The preference outlasts either.
+    /// Returns the preferred leader, or empty while that node is avoided or dead. The stored
+    /// preference does not change, so it applies again once the node has recovered.
     public Optional<NodeId> wantedLeader(PartitionEntry entry) {
         return entry.preferredLeader()
                 .filter(node -> !observed.avoided().contains(node))

@@ -39,7 +39,8 @@ public final class Moves {
                 continue;
             }
             for (ReplicaId replica : seen.entry().replicas()) {
-                // A lagging member is not a move, and may lag for a long time.
+                // Only a replica that is not a member yet counts as a move. A member that lags may
+                // do so for a long time, and must not use up the limit.
                 boolean there = seen.group().members().contains(replica);
                 if (!there && overview.health(replica.node()) == NodeHealth.ALIVE) {
                     moves.add(seen.entry(), replica.node());

@@ -30,7 +30,8 @@ public final class RegionCoverage {
                         .toList();
     }
 
-    /// A region that is down still holds its replicas, so that is only an error.
+    /// Returns the status of a region. A region that is down still holds its replicas, so its
+    /// status has an error, but does not count those replicas as missing.
     public StrongReplica.Status of(String region) {
         int missing = 0;
         int stale = 0;

@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/// The load thresholds of nodes that reach their limit below the configured ones (decision 24). A
-/// node's load and utilization show what it can serve, and a partition should have only a part of
-/// that.
+/// The lowered load thresholds for nodes that are saturated before a partition reaches the
+/// configured ones (decision 24).
+///
+/// A node's load divided by its CPU or disk utilization estimates the most that it can serve. The
+/// threshold becomes a quarter of that, so that a partition is small enough to move to another
+/// node. For example, if a node serves 1,800 write units per second at 90% CPU, it can serve about
+/// 2,000, and a partition that it leads is split at 500.
 public final class Saturation {
     /// A resource can take more load up to this utilization.
     public static final double SPARE = 0.7;
@@ -20,11 +24,12 @@ public final class Saturation {
     /// From this utilization on, a merge must not produce a partition that would be split again.
     private static final double BUSY = 0.5;
 
-    /// A partition should use less than one in this many parts of a node, so that it fits
-    /// elsewhere.
+    /// A partition's load should stay below its node's capacity divided by this, so that it fits on
+    /// another node.
     private static final int PARTS = 4;
 
-    /// A node with less than this share of the configured thresholds is busy for other reasons.
+    /// A busy node causes lower thresholds only if its load is at least this fraction of the
+    /// configured ones. With less, it is busy for other reasons than requests.
     private static final double HEAT_MIN = 0.001;
 
     /// The time until a new node's CPU load is an average, and comparable with those of others.
@@ -35,7 +40,7 @@ public final class Saturation {
 
     private final ElasticLimits configured;
 
-    /// The factors below 1 for the load thresholds.
+    /// For each node with lowered load thresholds, the factor below 1 by which they are multiplied.
     private final Map<NodeId, Double> factors = new HashMap<>();
 
     private double busiestFactor;
@@ -56,7 +61,8 @@ public final class Saturation {
         return found;
     }
 
-    /// The limits for merges, which must also hold after splits have ended the saturation.
+    /// Returns the limits for merges. They are lowered as soon as a node is [#BUSY], not only while
+    /// it is saturated. Otherwise the splits that ended a saturation would be undone by merges.
     public static ElasticLimits mergeLimits(Overview overview, ElasticLimits configured) {
         Saturation found = new Saturation(configured);
         if (configured.automaticSplit()) {
@@ -102,8 +108,9 @@ public final class Saturation {
         return node.replicas().stream().mapToDouble(each -> configured.heat(each.load())).sum();
     }
 
-    /// The limits for rebalancing. The busy node that serves most sets them, because another may
-    /// have just lost leaders, or share its machine.
+    /// Returns the limits for rebalancing. They come from the busy node with the highest estimated
+    /// capacity. Another node's estimate may be too low, because it has just lost leaders or shares
+    /// its machine.
     public ElasticLimits limits() {
         return busiestFactor == 0 ? configured : configured.withLoadThresholdsTimes(busiestFactor);
     }

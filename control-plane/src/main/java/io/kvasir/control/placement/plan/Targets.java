@@ -29,7 +29,8 @@ public final class Targets {
     /// The nodes that accept no more replicas for now.
     private final TreeMap<String, List<Node>> busyByZone = new TreeMap<>();
 
-    /// @param avoided it comes last, but a slow replica is better than none
+    /// @param avoided whether the node is avoided. It is then chosen last, but not excluded,
+    ///   because a slow replica is better than none.
     /// @param capacity how many more replicas fit
     private record Place(Node node, boolean avoided, int replicas, int capacity) {}
 

@@ -82,7 +82,10 @@ public final class NodeEvacuation {
         }
     }
 
-    /// Maintenance keeps only members. An unfinished copy may be the repair of another node.
+    /// Whether the replica on a silent node is kept because the node is in maintenance. This
+    /// applies only if the replica is a member of its group, or the members are unknown. A replica
+    /// that is still being copied may be the replacement for another lost one, and that repair must
+    /// not wait.
     private boolean isAwaited(PartitionView seen, NodeId node) {
         GroupReport group = seen.group();
         return overview.snapshot().maintenanceEnd(node).isPresent()
@@ -129,8 +132,10 @@ public final class NodeEvacuation {
         overview.given(to.get().id(), entry);
     }
 
-    /// A working replica moves only once the others are caught up or lost. Replacing one that is
-    /// out can only strengthen the quorum, so that waits for no member.
+    /// Whether the move must wait for the partition's other replicas. A replica that works is moved
+    /// only once all others are caught up or lost. Replacing one that does not work can only
+    /// strengthen the quorum, so that does not wait for lagging members, only for replicas that are
+    /// still joining.
     private boolean waitsForOthers(PartitionView seen, GroupReport group, NodeId from) {
         boolean works = isFollowed(seen, from);
         return seen.entry().replicas().stream()

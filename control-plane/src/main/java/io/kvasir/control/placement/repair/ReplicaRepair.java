@@ -124,8 +124,9 @@ public final class ReplicaRepair {
         }
     }
 
-    /// Whether a node has yet to delete a corrupt replica that was removed. It can then take a new
-    /// one, before the next corrupt replica is given up.
+    /// Whether a node still has a corrupt replica that was removed from the partition. Once it has
+    /// deleted that, it can take a new replica, which should happen before the next corrupt one is
+    /// removed.
     private boolean isVacating(PartitionEntry entry) {
         return overview.snapshot().aliveNodes().stream()
                 .anyMatch(node ->
@@ -169,8 +170,8 @@ public final class ReplicaRepair {
         return following;
     }
 
-    /// Waits for all others or a sound majority to catch up, since a corrupt replica may hold
-    /// entries that they lack.
+    /// Removes a corrupt replica once all other replicas, or a majority of sound ones, have caught
+    /// up. Until then it may hold entries that they lack.
     private void removeCorrupt(PartitionEntry entry, ReplicaId corrupt, GroupReport group) {
         boolean othersHaveAll =
                 entry.replicas().stream()
@@ -235,7 +236,8 @@ public final class ReplicaRepair {
                             + entry.replicas());
             return;
         }
-        // A raised factor would otherwise copy all partitions at once.
+        // Replicas that are added only because the replication factor was raised are subject to
+        // `moves-max`. Otherwise all partitions would be copied at once.
         boolean grows = entry.replicas().size() >= limits.replicationFactor();
         if (grows && !moves.isAllowed()) {
             draft.reject(

@@ -95,7 +95,8 @@ public final class MergePlanner {
         if (snapshot.state().partitions().size() <= fewest) {
             return;
         }
-        // Recently split partitions are not surplus: merging others would undo the split.
+        // Count how many partitions can be merged away before the minimum is reached. Those that
+        // were split recently do not count, or merges elsewhere would cancel the split's gain.
         int spare = -fewest - snapshot.state().merges().size();
         SequencedMap<Bytes, PartitionView> small = new TreeMap<>();
         for (PartitionView seen : overview.partitions()) {

@@ -7,14 +7,17 @@ import io.kvasir.control.placement.plan.PlacementLimits;
 /// The size threshold for splits: `split-size`, or less if that is too coarse to balance disks. If
 /// every node holds all data, splits cannot improve disk balance.
 public final class SplitSize {
-    /// Partitions per node's data, so that nodes differ by only a few percent.
+    /// The number of partitions into which one node's data is divided. With this many, rebalancing
+    /// can bring the nodes within a few percent of each other.
     static final int PIECES_PER_NODE = 16;
 
-    /// Smaller partitions are quick to copy whole.
+    /// The lower bound of the computed threshold. A smaller partition is quick to copy, so it need
+    /// not be split.
     static final long BYTES_MIN = 10L << 30;
 
-    /// A lost node's partitions are re-replicated in parallel, so the cap gives a large node more
-    /// parallelism than `PIECES_PER_NODE` would.
+    /// The upper bound of the computed threshold. It gives a large node more than `PIECES_PER_NODE`
+    /// partitions. They are re-replicated in parallel if the node is lost, so more of them shorten
+    /// the repair.
     static final long BYTES_MAX = 100L << 30;
 
     private SplitSize() {}

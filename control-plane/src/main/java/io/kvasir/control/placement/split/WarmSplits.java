@@ -21,9 +21,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// The partition boundaries that warm throughput requires. A table or global index whose warm
-/// throughput exceeds the split thresholds is pre-split at even hashes. It gets at most one
-/// partition per node, because further ones would only make writes more expensive. So does a table
-/// that a restore or import is filling, as soon as it turns out not to be small.
+/// throughput exceeds the split thresholds is pre-split into equal ranges of hashes. It gets at
+/// most one partition per node, because further ones would only make writes more expensive.
+///
+/// A table that a restore or import is filling is pre-split too, into one partition per node, as
+/// soon as it holds [#FILLED_BYTES_MIN].
 final class WarmSplits {
     private static final long FILLED_BYTES_MIN = 16 << 20;
 
@@ -89,7 +91,8 @@ final class WarmSplits {
         if (holders.size() <= parts) {
             holders.stream().skip(1).forEach(holder -> kept.add(holder.range().start()));
         }
-        // Boundaries from earlier splits count, wherever they are.
+        // Only the number of partitions matters, so boundaries from earlier splits count even if
+        // they are not at the ideal keys.
         int lacking = parts - holders.size();
         String reason =
                 (isLargeFill ? "filling " : "the warm throughput of ")
