@@ -38,9 +38,9 @@ public interface ReplicatedLog {
     /// previous leader is rejected for a bounded time, until it knows the outcome of its appends.
     CompletableFuture<MembershipResult> changeMembers(List<Member> members);
 
-    /// On the leader: aborts a membership change whose new member is still catching up, as happens
-    /// by itself if that makes no progress. A snapshot transfer continues, and serves the next
-    /// attempt.
+    /// On the leader: aborts a membership change whose new member is still catching up. The same
+    /// happens automatically if that member makes no progress. A running snapshot transfer is not
+    /// cancelled, so the next attempt to add the member can use it.
     default void abortMembershipChange() {}
 
     /// On the leader: transfers leadership, after [#abortMembershipChange].

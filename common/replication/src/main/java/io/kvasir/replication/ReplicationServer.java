@@ -31,7 +31,7 @@ public interface ReplicationServer extends AutoCloseable {
     ReplicatedLog open(GroupId group, StateMachine stateMachine);
 
     /// Stops the replica and removes its log. Its term and last log position stay as a tombstone,
-    /// which binds every later replica of the group on this disk.
+    /// which every later replica of the group on this disk must respect when it votes.
     void remove(GroupId group);
 
     /// The groups with a local log, running or not. This includes groups whose log is missing

@@ -3,11 +3,15 @@ package io.kvasir.replication.progress;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The holds on one replica's log. A leader has them from its followers' progress, and passes the
-/// oldest on with its requests, so that its successor still has the entries. Thread-safe.
+/// The holds that keep one replica's log from being purged while lagging followers need its
+/// entries. A leader derives them from each follower's [Progress]. It also sends the oldest hold
+/// with its requests, and the followers apply it to their own logs, so that the next leader still
+/// has those entries. Thread-safe.
 public final class LogHolds {
-    /// Entries outlive their appenders, because a transfer continues when the membership change
-    /// that began it is aborted. Expired ones stay, or a stalled transfer would count as new.
+    /// The progress of each follower that has a hold. It is kept after the follower's appender has
+    /// stopped, because a snapshot transfer continues when the membership change that began it is
+    /// aborted. It is kept after the hold has expired too. Otherwise a stalled transfer would look
+    /// like a new one, and get a new hold.
     private final Map<String, Progress> followers = new TreeMap<>();
 
     private Hold inherited = Hold.NONE;
@@ -64,11 +68,13 @@ public final class LogHolds {
         }
     }
 
-    /// The last index that may be purged. A hold goes beyond the normal retention only while this
-    /// server can afford it, so that no follower costs it its disk or its heap.
+    /// Returns the last index that may be purged. A hold keeps entries beyond the normal retention
+    /// only if that is `affordable`, so that a lagging follower cannot fill this server's disk or
+    /// heap.
     ///
-    /// @param expired the last index beyond the normal retention
-    /// @param trimmable the last index that a tight disk gives up within the retention, or 0
+    /// @param expired the last index that is older than the normal retention
+    /// @param trimmable the last index that may be purged even within the retention, because the
+    ///   disk is tight; otherwise 0
     public static long purgeable(Hold hold, long expired, long trimmable, boolean affordable) {
         long unheld = Math.min(Math.max(expired, trimmable), hold.index() - 1);
         return affordable ? unheld : Math.max(expired, unheld);

@@ -4,28 +4,37 @@ import io.kvasir.replication.SnapshotProgress;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine of one follower, on its leader (decision 5). Only progress renews a follower's
-/// hold on the log, so a transfer may take any time, and one that stalls soon costs nothing.
+/// The leader's state machine for one follower (decision 5). It decides what the follower is sent,
+/// and whether it has a [Hold] on the log.
+///
+/// A hold expires unless the follower makes progress: it receives more of its snapshot, or gets
+/// closer to the leader's commit index. A transfer may therefore take any time, but one that stalls
+/// soon stops keeping entries from being purged.
 ///
 /// @param copied the last snapshot progress that renewed the hold
 /// @param round the start of the current round of a catch-up
 public record Progress(State state, Hold hold, SnapshotProgress copied, @Nullable Round round) {
-    /// A follower gains on its leader if it lacks fewer entries after a round than before.
+    /// One period of a catch-up, with the number of entries that the follower lacked at its start.
+    /// If it lacks fewer at the end, it is gaining on the leader, and its hold is renewed.
     public record Round(long lag, long begunNanos) {}
 
     public enum State {
-        /// Its position is unconfirmed, or it is silent: few entries are read from disk for it.
+        /// The follower has not confirmed its position, or does not respond. Only a few entries at
+        /// a time are read from disk for it.
         PROBE,
-        /// It is close to the commit index: entries are sent as they are appended, and a new member
-        /// may vote.
+        /// The follower is close to the commit index. Entries are sent as they are appended, and a
+        /// new member may become a voter.
         REPLICATE,
-        /// It reads old entries, which are held while it gains on the leader.
+        /// The follower is far behind, and is sent old entries. The log keeps those as long as the
+        /// follower is gaining on the leader.
         CATCH_UP,
-        /// Its disk is low, and the entries commit without it or do not fit: it gets heartbeats.
+        /// The follower's disk is low on space, and it gets only heartbeats. Either the quorum does
+        /// not need it, or the entries that it lacks would not fit.
         PAUSED,
-        /// It needs a snapshot, and no usable one is arriving.
+        /// The follower needs a snapshot, and no usable one is arriving.
         AWAIT_SNAPSHOT,
-        /// It receives a snapshot, and the entries after that are held while data arrives.
+        /// The follower is receiving a snapshot. The log keeps the entries after the snapshot as
+        /// long as data keeps arriving.
         SNAPSHOT
     }
 
@@ -33,7 +42,8 @@ public record Progress(State state, Hold hold, SnapshotProgress copied, @Nullabl
     ///
     /// @param matchIndex negative until the follower has confirmed an entry
     /// @param logReaches whether the log has the follower's next entry, or will have it
-    /// @param needed whether the other replicas lack a quorum that has disk space and keeps up
+    /// @param needed whether commits need this follower, because too few other replicas have disk
+    ///   space and keep up
     /// @param lacksMoreThan whether the unsent committed entries exceed a number of bytes
     public record Observation(
             long firstIndex,
@@ -49,14 +59,16 @@ public record Progress(State state, Hold hold, SnapshotProgress copied, @Nullabl
         }
     }
 
-    // A member that lacks more would delay the commits that need it.
+    // A follower that lacks fewer entries than this counts as caught up. One that lacks more would
+    // delay the commits that need its acknowledgement.
     static final long CLOSE_ENTRIES_MAX = 1000;
     static final long CLOSE_BYTES_MAX = 8 << 20;
 
     /// Entries of this size fit in the space that a full node releases from its ballast.
     static final long ALWAYS_FITS_BYTES = 1 << 20;
 
-    /// Entries take space twice between their flush and their purge, but only this many at a time.
+    /// The free space that is set aside for entries that are flushed to the state but not yet
+    /// purged from the log. Those are on the disk twice, but only up to this size at a time.
     static final long UNPURGED_BYTES_MAX = 32 << 20;
 
     private static final int ROUNDS_PER_HOLD = 9;
@@ -71,11 +83,13 @@ public record Progress(State state, Hold hold, SnapshotProgress copied, @Nullabl
             return installing(snapshot, seen, nowNanos + holdNanos);
         }
         if (!seen.logReaches()) {
-            // It may have just finished its snapshot.
+            // Keep the hold: the follower may have just finished its snapshot, and then needs the
+            // entries after it.
             return to(State.AWAIT_SNAPSHOT, hold);
         }
         if (seen.report().isLowOnSpace() && !(seen.needed() && fits(seen))) {
-            // A disk is fullest just as a snapshot ends.
+            // Keep the hold: a disk is fullest just as a snapshot ends, so the follower may soon
+            // have space for the entries after it.
             return to(State.PAUSED, hold);
         }
         if (!seen.responsive() || seen.matchIndex() < 0) {

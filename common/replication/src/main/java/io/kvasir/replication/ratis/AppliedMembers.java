@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// marked by the term 0. It may be later than the state's own, which is safe: a majority of those
 /// members has the entries that the replica lacks, and will not elect it.
 final class AppliedMembers {
-    /// Records before that of the durable state, for snapshots that were begun just before a flush.
+    /// The number of older records that are kept besides the one for the durable state. A snapshot
+    /// that was begun just before a flush needs the members at its own, earlier index.
     private static final int SPARE_RECORDS = 4;
 
     private static final long ASSUMED = 0;
@@ -53,7 +54,8 @@ final class AppliedMembers {
     private final long base;
     private long openedIndex;
 
-    /// Replaced, never changed, so that senders of snapshots do not wait for the disk.
+    /// The configurations by log index. The map is replaced and never changed, so that senders of
+    /// snapshots can read it without the lock, which is held during disk writes.
     private volatile NavigableMap<Long, LogEntryProto> history = new TreeMap<>();
 
     private @Nullable Configurations configurations;
@@ -100,7 +102,8 @@ final class AppliedMembers {
                 });
         history = stored;
         openedIndex = index;
-        // A crash has ended the installation that such a record was assumed for.
+        // Drop the assumed records that are ahead of the state. Each was saved for a snapshot whose
+        // installation a crash interrupted.
         NavigableMap<Long, LogEntryProto> confirmed = new TreeMap<>(stored);
         confirmed.tailMap(index, false).values().removeIf(entry -> entry.getTerm() == ASSUMED);
         save(confirmed);
@@ -134,7 +137,8 @@ final class AppliedMembers {
                 || (entry.getIndex() < 0 && index > base)) {
             return Bytes.EMPTY;
         }
-        // The seed of a split's child has no entry that names its members.
+        // The initial members of a split's child come with its seed, not from a log entry. They
+        // have no index, so they are sent with the snapshot's.
         LogEntryProto sent =
                 entry.getIndex() < 0 ? entry.toBuilder().setIndex(index).build() : entry;
         return Bytes.ofOwned(ConfigurationFile.encode(List.of(sent)));
@@ -145,7 +149,8 @@ final class AppliedMembers {
     /// @param durableIndex the state that a crash would return to
     synchronized void applying(LogEntryProto entry, long durableIndex) {
         NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
-        // After a restart the entry is applied again, which must not need a write.
+        // Write only if the entry is new. After a restart it is applied again, and that must work
+        // without a write to the disk.
         if (!entry.equals(next.put(entry.getIndex(), entry))) {
             while (next.headMap(durableIndex, true).size() > 1 + SPARE_RECORDS) {
                 next.pollFirstEntry();
@@ -162,7 +167,8 @@ final class AppliedMembers {
         if (membership.length() > 0) {
             LogEntryProto entry = ConfigurationFile.decode(membership.array()).entries().getLast();
             NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
-            // The sender has applied no configuration between that one and the snapshot.
+            // The snapshot's configuration is the last one up to the snapshot's index, so any
+            // record between the two is wrong and is dropped.
             next.subMap(entry.getIndex(), true, snapshot.index(), true).clear();
             next.put(entry.getIndex(), entry);
             save(next);

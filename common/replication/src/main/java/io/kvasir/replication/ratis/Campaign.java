@@ -101,8 +101,9 @@ final class Campaign {
         return Optional.of("does not answer");
     }
 
-    /// Asks a peer whether it is [fit][Fitness] to lead, with a pre-vote. That claims the longest
-    /// possible log, because a candidate that is behind would hurry the peer's election.
+    /// Asks a peer whether it is [fit][Fitness] to lead, by sending it a pre-vote request. The
+    /// request claims the longest possible log, because a peer that sees a candidate with a shorter
+    /// log than its own starts its own election sooner.
     private boolean isFit(RaftPeerId peer) {
         TermIndex longest = TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE);
         // The first call can fail on a connection from before the peer's restart.

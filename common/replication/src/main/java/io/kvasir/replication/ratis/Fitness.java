@@ -28,10 +28,12 @@ final class Fitness {
     private static final long BACKLOG_ENTRIES_MAX = 1024;
     private static final long BACKLOG_BYTES_MAX = 8 << 20;
 
-    /// Bounds the load that probes add if all disks are slow.
+    /// The pause between the empty entries that a leader appends to test its stalled disk. It
+    /// bounds the load that they add if all disks are slow.
     private static final long PROBE_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /// A quorum counts the given leader as up to date, so this stands in for it.
+    /// An id that no member has. The quorum computation counts the member that it is given as up to
+    /// date. Passing this id instead of the leader's yields a quorum of followers alone.
     private static final RaftPeerId NOBODY = RaftPeerId.valueOf("nobody");
 
     private final GroupId group;
@@ -39,7 +41,7 @@ final class Fitness {
     private final FollowerTaps followers;
     private final AtomicBoolean acting = new AtomicBoolean();
 
-    /// Set by the owner of a damaged state.
+    /// Set by [#markUnfit], which the replica's owner calls if the state is corrupt.
     private volatile boolean marked;
 
     /// Confined to the timer thread.
@@ -101,7 +103,7 @@ final class Fitness {
                 && term.disk.stepsDown(
                         last, synced, () -> replicated(leader, nowNanos), nowNanos)) {
             term.resigned = true;
-            // Before the log message, which may go to the same disk.
+            // Step down before logging, because the log message may block on the same disk.
             Roles.stepDown(leader);
             act(() ->
                     LOG.warn(
@@ -113,7 +115,8 @@ final class Fitness {
         }
         if (leader.getInfo().isLeaderReady()) {
             if (synced >= last && isStalled()) {
-                // The watchdog needs an entry, and writes that wait for a disk read append none.
+                // The watchdog detects a hung disk by an entry that is not synced. Writes that are
+                // stuck in a disk read append no entry, so append an empty one.
                 term.nextActionNanos = nowNanos + PROBE_PAUSE_NANOS;
                 act(() -> LeaderLog.appendNoOp(leader));
             }

@@ -93,7 +93,8 @@ final class GroupCommands {
         return begun.result();
     }
 
-    /// Ratis waits forever for a new member that responds but does not catch up.
+    /// Aborts a membership change whose new member makes no progress. Ratis itself would wait
+    /// forever for one that responds but does not catch up.
     void abortStalledChange(FollowerTaps followers, long nowNanos) {
         Change running = change.get();
         if (running != null
@@ -103,8 +104,8 @@ final class GroupCommands {
         }
     }
 
-    /// A change that is already in the log continues, and ends with its commit or with the
-    /// leadership.
+    /// Aborts a membership change whose new member is still catching up. A change that is already
+    /// in the log cannot be aborted: it ends when it commits, or when the leadership ends.
     void abortChange() {
         if (change.get() != null) {
             once(
@@ -199,8 +200,8 @@ final class GroupCommands {
                 () -> reply(() -> context.server().transferLeadershipAsync(leader(null))));
     }
 
-    /// Resumes from a snapshot if the leader's next notification, which normally does that within
-    /// milliseconds, has not come for an election timeout.
+    /// Makes Ratis resume from an installed snapshot. The leader's next notification normally does
+    /// that within milliseconds, so this acts only if none has come for an election timeout.
     ///
     /// @param installedNanos 0 if no snapshot is waiting
     void resumeAfterSnapshot(RaftServer.Division replica, long installedNanos, long nowNanos) {

@@ -43,8 +43,9 @@ final class HeartbeatCoalescer implements AutoCloseable {
 
     private boolean closed;
 
-    /// @param aheadMillis how early a heartbeat causes a message; a small multiple of the interval
-    ///   between calls. Others join that message up to twice as early.
+    /// @param aheadMillis a heartbeat that is due within this time causes a message to its server;
+    ///   a small multiple of the interval between calls. That message also takes the heartbeats
+    ///   that are due within twice this time.
     HeartbeatCoalescer(
             RatisConfig config,
             PeerChannels channels,
@@ -71,7 +72,8 @@ final class HeartbeatCoalescer implements AutoCloseable {
                     }
                 });
         if (!messages.isEmpty()) {
-            // Heartbeats that leave together are due together, so most ticks need no message.
+            // Add the heartbeats that are almost due. Those that are sent together are next due
+            // together, so most ticks need no message at all.
             forEach(
                     appenders,
                     appender -> {

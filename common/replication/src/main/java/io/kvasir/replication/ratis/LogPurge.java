@@ -81,7 +81,8 @@ final class LogPurge {
         return LogHolds.purgeable(hold, expired, trimmableIndex(), affordable);
     }
 
-    /// On a tight disk, held entries may take only as much space as they leave for writes.
+    /// Whether the disk has space for the entries that a hold keeps beyond the retention. On a
+    /// tight disk they may not be larger than the space that remains for writes.
     private boolean fitsDisk(RaftLog log, Hold hold) {
         return !flush.isDiskTight()
                 || !CachedEntries.exceed(log, hold.index() + 1, expired, disk.spareBytes());
@@ -96,7 +97,9 @@ final class LogPurge {
         setHeld(0);
     }
 
-    /// A tight disk retains only the entries that a follower lacks, and the one before them.
+    /// Returns the last index that may be purged in spite of the retention, or 0 unless the disk is
+    /// tight. The log then keeps only the entries that are not flushed or that a follower lacks,
+    /// and the one before them.
     private long trimmableIndex() {
         return flush.isDiskTight() ? Math.min(flush.durableIndex(), followers.replicated()) - 1 : 0;
     }

@@ -78,8 +78,9 @@ public record OwnAddress(String address, String bind, int port) {
                 .findFirst();
     }
 
-    /// Whether a recorded address still reaches this server. That is decidable if its host is this
-    /// machine. For another host, a proxy may forward to a different port.
+    /// Whether a recorded address still reaches this server. If its host is this machine, its port
+    /// must be the one that the server listens on. For another host, a proxy may forward to a
+    /// different port, so it is compared with the advertised one.
     boolean isReachedAt(String known) {
         List<InetAddress> hosts = resolved(host(known));
         boolean here = hosts.stream().anyMatch(OwnAddress::isHere);

@@ -557,8 +557,9 @@ final class RatisLog implements ReplicatedLog {
             }
         }
 
-        /// The replica may have been removed while the snapshot was queued. Recreating its record
-        /// would claim forever that its log exists.
+        /// Records that a snapshot is being installed. The replica may have been removed while the
+        /// snapshot was queued. Its record must not be recreated then, because that would claim
+        /// forever that its log exists.
         @Override
         public void installing() throws IOException {
             if (!context.files()

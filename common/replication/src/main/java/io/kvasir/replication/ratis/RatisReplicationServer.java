@@ -201,8 +201,9 @@ public final class RatisReplicationServer implements ReplicationServer {
         }
     }
 
-    /// Runs a replica's asynchronous task. After a sync the task is the response to the leader,
-    /// which has to go through a network thread anyway.
+    /// Runs a replica's asynchronous task. A task that the log writer submits after a sync is the
+    /// response to the leader. It runs on a network thread, which has to send it anyway. Any other
+    /// task may block.
     private void respond(Runnable task) {
         if (writer.isOwnThread()) {
             channels.execute(task);
@@ -358,7 +359,8 @@ public final class RatisReplicationServer implements ReplicationServer {
         long last = scan.lastIndex(files.log(group), durable, files.marked(group));
         if (entry.phase() == Phase.INSTALLING) {
             Probe.INSTALLATION_INTERRUPTED.reached();
-            // The state may be the snapshot's, whose members need not be the initial ones.
+            // The installation may have completed before the crash. If the state has advanced, drop
+            // the initial members, because the snapshot may have skipped membership changes.
             List<Member> initial = durable > entry.base() ? List.of() : entry.formedWith();
             entry = new Entry(initial, Math.max(durable, files.marked(group)), Phase.WHOLE);
             files.write(group, entry);
@@ -373,7 +375,8 @@ public final class RatisReplicationServer implements ReplicationServer {
                             + known);
         }
         if (durable > 0 && known == durable && durable == entry.base()) {
-            // Nothing has been committed here since a snapshot.
+            // Nothing has been committed here since the last snapshot, so the log may still be the
+            // one from before it.
             last = discardIfReplaced(group, scan, state, last);
         }
         StoredMembers.restore(group, files.log(group), entry, scan, durable, last);
@@ -390,7 +393,8 @@ public final class RatisReplicationServer implements ReplicationServer {
             return last;
         }
         if (last > snapshot.index() && StoredMembers.areOfEarlierRelease(log)) {
-            // That release appended to such a log, so its later entries may be acknowledged.
+            // A release up to 0.5.0 kept appending to such a log. Its later entries may have been
+            // acknowledged, so it cannot be discarded.
             throw new LogCorruptedException(
                     group, "its log contradicts its snapshot at " + snapshot);
         }
@@ -398,7 +402,8 @@ public final class RatisReplicationServer implements ReplicationServer {
         return -1;
     }
 
-    /// From now on a missing log means that it was lost.
+    /// Records that the group's log has been created. From now on, a missing log means that it was
+    /// lost.
     private void formed(GroupId group) {
         files.update(
                 group,

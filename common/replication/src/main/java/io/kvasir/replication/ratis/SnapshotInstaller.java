@@ -80,8 +80,9 @@ final class SnapshotInstaller {
             done.completeExceptionally(e);
         } catch (RuntimeException | Error e) {
             boolean requested = closed;
-            // The state is now unknown. If another installation failed, it would reset the log's
-            // record as if neither had been attempted.
+            // The replica's state is now unknown, so start no further installation. If one began
+            // and failed, it would mark the log as intact again, as if this one had never been
+            // attempted.
             closed = true;
             done.completeExceptionally(e);
             if (!requested) {

@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
 /// The adapter between Ratis and a Kvasir state machine. It applies committed entries in order, one
 /// at a time, and forwards Ratis's events to the replica's other components. Applying is
 /// synchronous, and an exception from it ends the process.
+///
+/// Entries are applied in *turns*: short time slices that the replicas of a server get on shared
+/// threads. A replica has only one turn at a time.
 final class StateMachineAdapter extends BaseStateMachine
         implements SnapshotInstaller.Target, SharedUpdater.Target {
     private static final Logger LOG = LoggerFactory.getLogger(StateMachineAdapter.class);
@@ -108,14 +111,15 @@ final class StateMachineAdapter extends BaseStateMachine
 
     private volatile long replacedNanos;
 
-    /// From the start of a snapshot's transfer until it fails or Ratis resumes from it.
+    /// True from the start of a snapshot's transfer until it fails or Ratis resumes from it.
     private volatile boolean replacing;
 
-    /// The leader's first entry when an installation began, until it fails or Ratis resumes from
-    /// it.
+    /// The first entry of the leader's log when the current installation began. It is null again
+    /// once the installation fails or Ratis resumes from it.
     private volatile @Nullable TermIndex installation;
 
-    /// Its last progress, because the state machine reports none once the transfer has ended.
+    /// The last progress of the current installation. It is kept here because the state machine
+    /// reports none once the transfer has ended.
     private volatile SnapshotProgress copied = SnapshotProgress.WAITING;
 
     /// The sender of the last snapshot notification; null if its address is unknown.
@@ -384,9 +388,9 @@ final class StateMachineAdapter extends BaseStateMachine
         return copied;
     }
 
-    /// Takes what Kvasir needs from a snapshot notification, and returns the rest for Ratis. The
-    /// leader's configuration stays out of it: the replica's members are those of its own state and
-    /// log, and a leader's may be uncommitted or, after a delay in the network, outdated.
+    /// Records the sender and the configuration of a snapshot notification, and returns it for
+    /// Ratis without that configuration. A replica's members must come from its own state and log.
+    /// The leader's configuration may be uncommitted, or outdated if the notification was delayed.
     InstallSnapshotRequestProto notified(InstallSnapshotRequestProto notification) {
         RaftServer.Division own = division;
         if (own == null || notification.getLeaderTerm() < own.getInfo().getCurrentTerm()) {
@@ -417,7 +421,9 @@ final class StateMachineAdapter extends BaseStateMachine
         if (running == null || first >= running.getIndex()) {
             return notification;
         }
-        // Ratis would fail the notifications of a new leader whose log is longer.
+        // A new leader's log may begin earlier than that of the leader which started the
+        // installation. Ratis would fail its notifications, so they are changed to name the running
+        // installation's index.
         Probe.INSTALLATION_TAKEN_OVER.reached();
         var continued = notification.toBuilder();
         continued.getNotificationBuilder().setFirstAvailableTermIndex(running.toProto());
@@ -432,8 +438,9 @@ final class StateMachineAdapter extends BaseStateMachine
         try {
             beginReplacing();
             listener.installing();
-            // A delayed notification may ask for less than this replica has applied since, and the
-            // leader may have applied less too.
+            // Never ask for a snapshot older than the applied state. The notification may have been
+            // delayed while this replica applied more, and the leader may have applied less than
+            // this replica.
             position = copy(source, atLeast.compareTo(applied) < 0 ? applied : atLeast);
             replaced = true;
             replacedNanos = System.nanoTime();
@@ -450,7 +457,8 @@ final class StateMachineAdapter extends BaseStateMachine
         return position;
     }
 
-    /// An installation may have been queued while the replica caught up and was elected.
+    /// Marks the state as being replaced, unless this replica leads. It may have caught up and been
+    /// elected while the installation was queued.
     private void beginReplacing() throws IOException {
         RaftServer.Division own = Objects.requireNonNull(division);
         // A candidate becomes the leader under this lock.
@@ -478,7 +486,9 @@ final class StateMachineAdapter extends BaseStateMachine
         }
     }
 
-    /// An installation may be queued for hours, after which its notifier may lag or be gone.
+    /// The member to pull the snapshot from: the current leader, or else the sender of the last
+    /// notification. An installation may be queued for hours, and by then the leader that asked for
+    /// it may lag or be gone.
     private Optional<Member> currentLeader() {
         Optional<Member> known =
                 Optional.ofNullable(division)

@@ -23,7 +23,8 @@ public final class StoredMembers {
 
     private StoredMembers() {}
 
-    /// Returns the id under which the group knows this server's storage, unless that is its own.
+    /// Returns the node id under which the group's members list this server's storage id, if that
+    /// differs from the server's own node id.
     ///
     /// @param directory the replication server's directory
     public static Optional<NodeId> otherOwner(Path directory, GroupId group, ReplicaId self) {
@@ -78,13 +79,15 @@ public final class StoredMembers {
         if (file.read().isPresent()) {
             return;
         }
-        // A log that ends before the state is older than a snapshot.
+        // A log that ends before the state's index was superseded by a snapshot, so its
+        // configurations may be out of date.
         List<LogEntryProto> logged =
                 durable == 0 || last < durable ? List.of() : scan.configurations(log);
         List<LogEntryProto> applied =
                 logged.stream().filter(each -> each.getIndex() <= durable).toList();
-        // The first entry of a new group is a configuration. A fresh snapshot can look the same,
-        // but leaves no initial members.
+        // A new group needs no record, because its first entry is a configuration. A replica that
+        // has just installed a snapshot can look like a new one. That is harmless, since it has no
+        // initial members to fall back to.
         boolean isNew = durable <= entry.base() && (last < 0 || !logged.isEmpty());
         if (applied.isEmpty() && !isNew && durable > 0) {
             throw new LogCorruptedException(group, "the record of its members is damaged");

@@ -169,7 +169,8 @@ final class AppendStream
                     new Sent(call, firstIndex, request.getSerializedSize(), System.nanoTime()));
             inFlightBytes += request.getSerializedSize();
         }
-        // The follower would reject a request that overtakes an earlier one.
+        // The follower rejects a request that overtakes an earlier one. So a request is coalesced
+        // only while none is in flight on the stream's own call.
         boolean coalesced =
                 keepsUp
                         && !ownCallInFlight

@@ -3,12 +3,15 @@ package io.kvasir.replication.ratis.leader;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rule by which a leader whose disk hangs steps down: its followers, as a quorum of their own,
-/// synced an entry long ago that it has still not synced. They are then known to do better, which
-/// is never so for a sole replica, or if all disks are slow.
+/// The rule by which a leader whose disk hangs steps down. It times one entry at a time. The leader
+/// steps down if a quorum of followers synced that entry long ago, and it still has not.
+///
+/// This proves that other replicas would do better. A sole replica therefore never steps down, and
+/// neither does a leader whose followers' disks are as slow as its own.
 public final class DiskWatchdog {
-    /// The leader may trail by this multiple of the followers' time. With equal disks it trails by
-    /// up to one sync, which was running when the entry came.
+    /// After the followers have synced an entry, the leader gets this multiple of the time that
+    /// they took. Even with equal disks it can finish one sync later than they do, if a sync was
+    /// already running when the entry was appended.
     private static final int LAG_FACTOR = 4;
 
     private record Appended(long index, long nanos) {}

@@ -147,8 +147,9 @@ public final class FollowerTap implements LeaderState {
         return follower.getMatchIndex();
     }
 
-    /// Whether the follower has yet to report an entry of this term as committed, which decides all
-    /// entries of earlier terms. False once the leadership is older than `waitNanos`.
+    /// Whether the follower has yet to report that an entry of this term is committed. Once it
+    /// knows that, it also knows which entries of earlier terms have committed. False once the
+    /// leadership is older than `waitNanos`.
     public boolean awaitsFirstCommit(long nowNanos, long waitNanos) {
         return follower.getCommitIndex() < termStartIndex && nowNanos - createdNanos < waitNanos;
     }

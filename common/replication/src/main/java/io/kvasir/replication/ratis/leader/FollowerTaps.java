@@ -156,9 +156,10 @@ public final class FollowerTaps {
         return Quorum.reached(leader.getRaftConf(), leader.getId(), peer -> of(peer, carries)) > 0;
     }
 
-    /// Whether a majority of the members that a change would leave can vote. An empty replica of a
-    /// split's child cannot, so a change that needs it could neither commit nor be undone by an
-    /// election. A new member counts, because it catches up before the change enters the log.
+    /// Whether a majority of the members after a change would be able to vote. An empty replica of
+    /// a split's child cannot vote. A change whose majority depends on such a replica could neither
+    /// commit nor be undone by an election. A new member counts as able, because it catches up
+    /// before the change enters the log.
     public boolean haveQuorumIn(List<Member> members, RaftServer.Division leader) {
         ToLongFunction<RaftPeerId> matchIndex =
                 peer ->

@@ -103,7 +103,8 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         this.notifier = new SnapshotNotifier(follower, connections, responseTimeoutNanos);
         this.progress = taps.holds().resumed(follower.getId().toString());
         if (isJoining()) {
-            // Ratis assumes an empty log, but an earlier attempt may have filled it.
+            // Ratis assumes that a new member's log is empty, but an earlier attempt to add it may
+            // have filled it.
             follower.setNextIndex(getRaftLog().getNextIndex());
         }
     }
@@ -116,7 +117,8 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         return getLeaderState().isFollowerBootstrapping(getFollower());
     }
 
-    /// Whether nothing that [Progress] decides on is pending, so that any thread may send.
+    /// Whether the follower is in a state that needs no decision by [Progress], so that any thread
+    /// may send to it: it is a caught-up member with enough disk space.
     private boolean isSteady() {
         return progress.state() == State.REPLICATE && !tap.report().isLowOnSpace() && !isJoining();
     }
@@ -258,8 +260,10 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         }
     }
 
-    /// Retires the shared connection only if it is silent too. The ping comes early, so that the
-    /// next stream does not wait for another timeout on a dead connection.
+    /// Ends a stream whose response has timed out. The connection is shared with other groups, so
+    /// it is given up only if it does not respond to a ping either. That ping is sent after a third
+    /// of the timeout, so that the next stream need not wait through another timeout on a dead
+    /// connection.
     private void endIfSilent(AppendStream open, long nowNanos) {
         long pingNanos = responseTimeoutNanos / 3;
         Liveness liveness = open.connection().liveness();
@@ -301,7 +305,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         RaftLog log = getRaftLog();
         long committed = commitIndex();
         if (isJoining()) {
-            // An idle group sends no entry that would confirm the log from an earlier attempt.
+            // A new member may already have the whole log from an earlier attempt to add it. An
+            // idle group sends no entry that would confirm this, so take the match index from the
+            // commit index that the member reports.
             var _ = follower.updateMatchIndex(Math.min(follower.getCommitIndex(), committed));
         }
         long next = follower.getNextIndex();
@@ -324,7 +330,8 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
         if (isJoining()
                 && progress.state() == State.REPLICATE
                 && !follower.hasAttemptedToInstallSnapshot()) {
-            // Ratis makes it a voter only with this flag.
+            // Ratis makes a new member a voter only if this flag is set, even if it needed no
+            // snapshot.
             follower.setAttemptedToInstallSnapshot();
             tap.onFollowerSuccessAppendEntries(follower);
         }
@@ -402,7 +409,8 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
             return false;
         }
         long call = callId.getAndIncrement();
-        // Unacknowledged entries may not be in the follower's log yet.
+        // A heartbeat names no previous entry while entries are unacknowledged, because the
+        // follower's log may not have them yet.
         boolean apart = entries.isEmpty() && open.hasUnackedEntries();
         AppendEntriesRequestProto request =
                 tap.newAppendEntriesRequestProto(follower, entries, apart ? null : previous, call);
@@ -512,9 +520,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     }
 
     /// Returns a heartbeat that is due within `aheadMillis`, which the caller must send
-    /// immediately. The follower must have the whole log and no outstanding response. So coalesced
-    /// heartbeats cannot keep a leader whose append stream is broken, and after an unacknowledged
-    /// one the stream sends the next.
+    /// immediately. There is one only if the follower has the whole log and no response from it is
+    /// outstanding. This has two effects. Coalesced heartbeats cannot keep a leader in office whose
+    /// append stream is broken. And if one is not acknowledged, the stream sends the next.
     ///
     /// @return null if none is due, or the stream must send it
     public @Nullable AppendEntriesRequestProto takeHeartbeat(long aheadMillis) {

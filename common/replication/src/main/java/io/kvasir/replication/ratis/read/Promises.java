@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /// The voters' side of leader leases (decision 51). A replica that grants a [ReadLease] promises
-/// that its vote, also that for itself, counts only after the lease has ended. Promises outlast
-/// their replicas, because a removed replica can be added again.
+/// not to help elect another leader before the lease has ended: its vote is delayed until then,
+/// even its vote for itself. Promises are kept after their replica is removed, because it can be
+/// added again.
 public final class Promises {
     /// A fifth longer than a lease, which covers clock rates that differ by a tenth.
     public static final long NANOS = ReadLease.NANOS + ReadLease.NANOS / 5;
@@ -27,7 +28,8 @@ public final class Promises {
     private final LongSupplier nanos;
     private final Map<RaftGroupId, Promise> promises = new HashMap<>();
 
-    /// Promises are not stored, so a restarted server assumes that it has just made them all.
+    /// Promises are not stored. A restarted server therefore assumes that it made one to every
+    /// group just before it started, and this is when those end.
     private final long forgottenUntilNanos;
 
     /// @param restarted whether this server's replicas may have granted leases in another process

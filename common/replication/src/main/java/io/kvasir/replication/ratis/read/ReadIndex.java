@@ -96,7 +96,7 @@ public final class ReadIndex {
                                 leader.commitIndex(),
                                 nowNanos + waitNanos,
                                 List.of(call));
-                // A round without calls renews the lease.
+                // If the lease is about to end, start a round without any calls to renew it.
                 begun = leaseNanos < ReadLease.NANOS / 4 && confirming.isEmpty() && begin(nowNanos);
             } else {
                 waiting++;

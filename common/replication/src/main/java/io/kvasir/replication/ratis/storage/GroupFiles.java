@@ -102,7 +102,8 @@ public final class GroupFiles {
             Files.createDirectories(entries);
             Files.createDirectories(none);
             Files.createDirectories(journal);
-            // A killed server may have left unsynced names, which are trusted from now on.
+            // A server that was killed may have left directory entries that are not synced. Sync
+            // them now, because this process relies on what it finds here.
             for (Path directory : List.of(entries, logs, root, root.resolveSibling("."))) {
                 syncDirectory(directory);
             }

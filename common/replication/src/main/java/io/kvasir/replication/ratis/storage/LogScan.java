@@ -107,8 +107,9 @@ public final class LogScan {
                 .toList();
     }
 
-    /// Whether the log ends before a snapshot, or has another entry at its index. A crash has then
-    /// come between the installation and its cleanup.
+    /// Whether the log is from before a snapshot: it ends before the snapshot's index, or has an
+    /// entry of another term there. That happens after a crash between the snapshot's installation
+    /// and the deletion of the old log.
     ///
     /// @param last the log's last index
     public boolean isReplacedBy(LogPosition snapshot, Path logDirectory, long last) {

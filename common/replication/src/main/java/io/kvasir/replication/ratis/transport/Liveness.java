@@ -28,7 +28,8 @@ public final class Liveness {
     /// Pings the server, unless nothing has responded since the last ping. Never blocks.
     public void ping(long nowNanos) {
         if (pingedNanos.compareAndSet(null, nowNanos)) {
-            // An error counts too: it comes from an older server, or ends the connection anyway.
+            // An error counts as a response too. Either it comes from an older server that lacks
+            // the method, or the connection has ended anyway.
             ClientCalls.futureUnaryCall(
                             channel.newCall(CoalescedHeartbeats.METHOD, CallOptions.DEFAULT),
                             List.of())
