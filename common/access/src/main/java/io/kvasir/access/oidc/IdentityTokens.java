@@ -41,8 +41,9 @@ public final class IdentityTokens {
                     .maximumSize(CACHED_ISSUERS_MAX)
                     .build(CacheLoader.from(IssuerKeys::new));
 
-    /// Keeps the keys of the issuers that have been used recent, so that they outlast an outage
-    /// that begins while no token arrives. Call it every few seconds. May block.
+    /// Fetches the keys of the issuers in use again when they get old, even if no token arrives.
+    /// Otherwise the keys could already be too old to use when an issuer's outage begins. Call it
+    /// every few seconds. May block.
     public void refresh(Collection<Issuer> issuers, Instant now) {
         keys.getAllPresent(issuers).values().forEach(each -> each.refresh(now));
     }

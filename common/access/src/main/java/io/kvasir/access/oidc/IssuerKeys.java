@@ -34,7 +34,8 @@ final class IssuerKeys {
 
     IssuerKeys(Issuer issuer) {
         this.issuer = issuer;
-        // It counts from the last fetch, which `refresh` keeps within AGE_MAX of an outage's start.
+        // The library counts an outage from the last successful fetch. `refresh` ensures that this
+        // was at most AGE_MAX before the outage began, so add that much.
         var tolerant =
                 new OutageTolerantJWKSetSource<>(
                         new Fetch(), OUTAGE_MAX.plus(AGE_MAX).toMillis(), null);

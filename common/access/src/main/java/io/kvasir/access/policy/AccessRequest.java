@@ -76,13 +76,16 @@ public final class AccessRequest {
             return this;
         }
 
-        /// Gives a key all possible values, as a scan does with partition keys.
+        /// Declares that the request has every possible value of a key. A scan, for example, reads
+        /// all partition keys.
         public Builder every(ConditionKey key) {
             every.add(key);
             return this;
         }
 
-        /// Decides conditions on these keys in the caller's favour. Only a denial is then final.
+        /// Declares that the values of these keys are not known. Conditions on them are decided in
+        /// the caller's favour. A denial then holds for any values, but an allowed request may
+        /// still be denied once they are known.
         public Builder unknown(ConditionKey... keys) {
             Collections.addAll(unknown, keys);
             return this;

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 public final class Actions {
     public static final String VIEW_CONSOLE = "kvasir:ViewConsole";
 
-    /// A role's trust allows it, so only a Deny has an effect.
+    /// A user whom a role trusts needs no Allow for this action, so a policy can only deny it.
     public static final String ASSUME_ROLE = "sts:AssumeRole";
 
-    /// Permits reading and deleting a resource policy that itself denies this.
+    /// Permits reading and deleting a table's resource policy, even if that policy denies it.
     static final String RECOVER_RESOURCE_POLICY = "kvasir:RecoverResourcePolicy";
 
     private static final String DYNAMODB =

@@ -66,7 +66,8 @@ final class ArnPattern {
         return fields.stream().flatMap(field -> field.keys().stream());
     }
 
-    /// Whether this spells out the name of a table other than the given one.
+    /// Whether this pattern names a table without wildcards or variables, and that is not the given
+    /// table.
     boolean namesOtherTable(String table) {
         Matcher named = TABLE.matcher(sources.getLast());
         return named.matches() && !named.group(1).equals(table);

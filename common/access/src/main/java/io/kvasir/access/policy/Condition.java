@@ -71,7 +71,8 @@ final class Condition {
         try {
             alternatives.add(comparison(test, value));
         } catch (InvalidArgumentException _) {
-            // It matches nothing. Releases without this key stored its values unchecked.
+            // The invalid value matches nothing. It is not rejected, because releases that did not
+            // know this key stored its values unchecked.
         }
     }
 
@@ -162,7 +163,7 @@ final class Condition {
 
     private static Instant date(String text) {
         try {
-            // Four digits would be a year.
+            // A number is in epoch seconds, but only from five digits on: four would be a year.
             return text.matches("\\d{5,12}")
                     ? Instant.ofEpochSecond(Long.parseLong(text))
                     : OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
@@ -189,10 +190,12 @@ final class Condition {
                     || (setOperator == null ? isNegated : setOperator.equals(FOR_ALL));
         }
         if (hasEvery) {
-            // Some values match and some do not, so the request gets the worse of both outcomes.
+            // The request has every value of the key, so some match and some do not, unless the
+            // pattern is `*`. Decide against the caller: an Allow does not apply, and a Deny does.
             return matchesEverything ? !isNegated : !allows;
         }
-        // Several values without a set operator get the stricter reading.
+        // If the key has several values and there is no set operator, use the stricter reading: an
+        // Allow needs all values to match, and a Deny only one.
         boolean needsAll = setOperator == null ? allows : setOperator.equals(FOR_ALL);
         for (String value : actual) {
             if (accepts(value, context) != needsAll) {

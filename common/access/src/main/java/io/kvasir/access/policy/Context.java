@@ -26,7 +26,8 @@ record Context(Identity identity, AccessRequest request, List<String> resource) 
             case REQUEST_TAG -> tag(request.requestTags, name);
             case RESOURCE_TAG -> tag(request.resourceTags, name);
             case PRINCIPAL_TAG -> tag(identity.tags(), name);
-            // The caller chooses a session's name.
+            // A session has no user name. Its caller chooses the session's name, so policies must
+            // not rely on it.
             case USERNAME -> identity.role().isPresent() ? List.of() : List.of(identity.name());
             case PRINCIPAL_ARN -> List.of(identity.principalArn(request.account));
             case PRINCIPAL_ACCOUNT, RESOURCE_ACCOUNT -> List.of(request.account.id());

@@ -33,7 +33,8 @@ public final class Decision {
             Identity identity, AccessRequest request, Optional<Policy> resourcePolicy) {
         Context context = new Context(identity, request, ArnPattern.split(request.resource()));
         Decision decision = new Decision(context, resourcePolicy);
-        // There is no root user who could remove a policy that locks everybody out.
+        // In AWS, the root user can remove a resource policy that locks everybody out. Kvasir has
+        // no root user, so a separate permission allows that.
         boolean recovers =
                 decision.outcome == Outcome.DENIED_BY_RESOURCE
                         && RECOVERY.contains(request.action())
@@ -53,7 +54,8 @@ public final class Decision {
         }
         if (resourcePolicy.isPresent()) {
             if (resourcePolicy.get().denies(action, context)) {
-                // A caller without any permission must not learn that the table exists.
+                // A caller without any Allow gets the same error as if there were no resource
+                // policy. Naming the policy would reveal that the table exists.
                 return isAllowed || resourcePolicy.get().allows(action, context)
                         ? Outcome.DENIED_BY_RESOURCE
                         : Outcome.NOT_ALLOWED;

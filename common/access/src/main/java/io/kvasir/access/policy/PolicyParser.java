@@ -87,7 +87,8 @@ final class PolicyParser {
         Set<String> actions = actions(node);
         List<String> resources = eitherForm(node, "Resource");
         if (actions.isEmpty() || principals.filter(List::isEmpty).isPresent()) {
-            // It concerns other AWS services, so it never applies and may use their condition keys.
+            // The statement has only actions or principals of other AWS services, so it never
+            // applies. Its conditions are not parsed, because they may use those services' keys.
             return new Statement(label, allows, principals, Set.of(), List.of(), false, List.of());
         }
         return new Statement(
@@ -154,7 +155,8 @@ final class PolicyParser {
         return conditions;
     }
 
-    /// IAM would take the variable literally, which its author cannot have meant.
+    /// Rejects variables in a policy whose Version does not support them. IAM would take them as
+    /// literal text, which the author cannot have meant.
     private List<String> checkVariables(List<String> values) {
         for (String value : values) {
             if (!hasVariables && value.contains("${")) {

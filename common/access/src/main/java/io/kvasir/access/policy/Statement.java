@@ -52,8 +52,10 @@ record Statement(
         return false;
     }
 
-    /// An Allow for a whole account only delegates to its identity policies. One for `*` excludes
-    /// callers without credentials, which DynamoDB does not have.
+    /// Whether a resource policy's principals include the caller. A Deny also applies to a caller
+    /// if it names the caller's account. An Allow for an account grants nothing by itself: as in
+    /// IAM, it leaves the decision to the identity policies. An Allow for `*` does not cover
+    /// callers without credentials, because DynamoDB has no such callers.
     private boolean namesCaller(List<String> names, Context context) {
         if (names.contains(context.userArn())
                 || names.contains(context.identity().principalArn(context.request().account))) {

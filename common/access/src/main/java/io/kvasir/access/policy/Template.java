@@ -58,8 +58,9 @@ final class Template {
         return variables.stream().map(Variable::key).toList();
     }
 
-    /// Whether a value would reach beyond its part of an ARN. Requests for all tables or objects
-    /// have a literal `*` in theirs, and a `/` leads to the indexes or objects of another name.
+    /// Whether a variable has a value that would make an ARN pattern match more than intended. A
+    /// value with `*` could match requests for all tables or objects, whose ARNs have a literal
+    /// `*`. A token's subject with `/` could match the indexes or objects under another name.
     boolean escapesArn(Context context) {
         for (Variable variable : variables) {
             for (String value : context.values(variable.key())) {

@@ -109,8 +109,8 @@ public record Role(
 
     /// Returns a session of this role as policies see it.
     ///
-    /// @param subject that of its token; if empty it is absent, or it would be a prefix of every
-    ///   key
+    /// @param subject the subject of its identity token. If it is empty, the condition key is left
+    ///   out, because an empty value would be a prefix of every key.
     public Identity identity(String session, String subject) {
         Map<String, String> claims =
                 subject.isEmpty() ? Map.of() : Map.of(subjectKeys.getFirst(), subject);

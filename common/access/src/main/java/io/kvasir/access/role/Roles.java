@@ -50,7 +50,8 @@ public final class Roles {
 
     private void addIssuer(String name, JsonNode node) {
         Issuer issuer = StrictJson.within("issuer " + name, () -> Issuer.parse(node));
-        // Roles identify an issuer by its URL, so one's keys would be valid for the other's roles.
+        // Roles identify an issuer by its URL. If two issuers had the same one, tokens signed with
+        // one's keys would be valid for the other's roles.
         if (issuers.values().stream().anyMatch(other -> other.url().equals(issuer.url()))) {
             throw new InvalidArgumentException(
                     "issuer %s: another issuer has the url '%s'".formatted(name, issuer.url()));

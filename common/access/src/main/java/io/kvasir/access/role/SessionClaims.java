@@ -12,15 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The copy of an identity token's claims in a session, by which a changed role judges it. Values
-/// that do not fit are kept as hashes, which only a condition without wildcards can match. Values
-/// whose hashes do not fit either are lost, and match nothing.
+/// The copy of an identity token's claims that a session carries. If the role's conditions change,
+/// they are checked against this copy to decide whether the session is still valid.
+///
+/// A session's size is limited. Values that do not fit are kept as hashes, which only a condition
+/// without wildcards can match. Values whose hashes do not fit either are lost, and match nothing.
 record SessionClaims(SessionKey key, String accessKeyId) {
     private static final String CLAIMS = "claims";
     private static final String HASHES = "hashes";
     private static final int HASH_CHARS = 6;
 
-    /// Kept free of hashes, so that a long list leaves the short claims readable.
+    /// The space that is never reserved for hashes, so that a claim with many values does not force
+    /// the short claims to be hashed too.
     private static final int TEXT_BYTES_MIN = 400;
 
     /// @param matched the values that the role trusts, which are kept whatever their size

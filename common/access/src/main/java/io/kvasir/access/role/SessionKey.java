@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
-/// A key that signs sessions. A session's access key id names this key, and its secret derives from
-/// both, so every server with the key can verify its signatures.
+/// A key that signs sessions. A session's access key id starts with a prefix that identifies this
+/// key. The session's secret is derived from this key and that id, so every server with the key can
+/// compute it and verify the session's requests.
 final class SessionKey {
     static final String ID_PREFIX = "KVST";
     static final Pattern ID = Pattern.compile(ID_PREFIX + "[0-9A-F]{32}");

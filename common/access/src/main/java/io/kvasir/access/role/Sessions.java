@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
 /// The issuer and verifier of sessions, for one version of the users file. A session's token holds
 /// its caller's claims or access key id. It is valid only while the role still trusts those.
 public final class Sessions {
-    /// A session from a server whose clock is further ahead would last too long.
+    /// How far in the future a session may have been issued. One from a server whose clock is
+    /// further ahead would stay valid for too long.
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
 
     private static final int CACHED_SESSIONS_MAX = 16_384;
@@ -147,7 +148,8 @@ public final class Sessions {
         return resolve(claims.getJWTID(), token, now);
     }
 
-    /// Returns the secret of a session's access key id. It proves nothing without [#resolve].
+    /// Returns the secret of a session's access key id. A caller that knows the secret is not
+    /// authenticated yet: [#resolve] must also check that the session is valid.
     public Optional<String> secret(String accessKeyId) {
         return keyOf(accessKeyId).map(key -> key.secret(accessKeyId));
     }

@@ -3,8 +3,9 @@ package io.kvasir.access.user;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.DocumentState;
 
-/// The parsed users that a cluster holds. Unlike with a file, a version that this build cannot read
-/// denies everybody: it may have removed a key.
+/// The parsed users that a cluster holds. If this build cannot read a new version of them,
+/// everybody is denied. The previous version does not stay in force, as it does with a users file,
+/// because the new one may have removed a key.
 public final class ClusterUsers {
     /// The problem of a server whose setting `users` takes precedence.
     public static final String USES_FILE = "uses its users file instead; remove its setting users";

@@ -57,7 +57,7 @@ public final class Users {
     /// @throws InvalidArgumentException if any part is invalid or unsupported
     public static Users parse(String json) {
         JsonNode root = StrictJson.parse(json);
-        // The message names no other member, which may be a misplaced secret.
+        // The message does not name the unknown member, because its name may be a misplaced secret.
         if (!root.has("users")
                 || !root.propertyStream().map(Map.Entry::getKey).allMatch(MEMBERS::contains)) {
             throw new InvalidArgumentException(
@@ -168,7 +168,8 @@ public final class Users {
         return basicPair(header).map(pair -> claim(pair.getFirst())).orElse(Claim.NONE);
     }
 
-    /// Must be called before this instance is shared.
+    /// Remembers the owners of the keys that earlier versions had and this one lacks, for the audit
+    /// log. Must be called before this instance is shared.
     Users succeeding(Users previous) {
         Stream.concat(
                         previous.byKey.entrySet().stream()

@@ -6,9 +6,9 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import java.util.Map;
 
-/// The digest by which servers compare their users. Short secrets are left out, so that it cannot
-/// confirm a guess. So are the order of members, and the way in which a machine fetches an issuer's
-/// keys.
+/// The digest by which servers compare their users. Short secrets are left out, so that nobody can
+/// use the digest to confirm a guessed secret. It also ignores what may differ between servers: the
+/// order of JSON members, and how an issuer's keys are fetched.
 final class UsersDigest {
     /// Generated secrets and all session keys have this length or more.
     private static final int SECRET_CHARS_MIN = 32;

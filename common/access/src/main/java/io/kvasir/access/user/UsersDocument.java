@@ -18,10 +18,11 @@ import java.util.function.BinaryOperator;
 public final class UsersDocument {
     public static final String EMPTY = "{\"users\": {}}";
 
-    /// With a version and a number, it is long enough to be a valid secret of any kind.
+    /// The start of a placeholder for a secret. Followed by the version and a number, it is long
+    /// enough to pass validation as any kind of secret.
     private static final String PLACEHOLDER = "unchanged-secret-of-version-";
 
-    /// The members whose own members have names.
+    /// The top-level members that map names to entries, and are compared and merged entry by entry.
     private static final List<String> SECTIONS = List.of("users", "roles", "issuers");
 
     private record Slot(String place, String placeholder) {}
@@ -94,7 +95,8 @@ public final class UsersDocument {
         }
         replace(file, "sessionKeys", "session", change);
         JsonNode console = file.path("console");
-        // The client secret is sent to the issuer.
+        // The client secret is sent to the issuer, so its place includes the issuer's URL. An edit
+        // that changes the URL must supply the secret again.
         JsonNode issuer = file.path("issuers").path(console.path("issuer").asText());
         replace(console, "clientSecret", "console " + issuer.path("url"), change);
     }
