@@ -147,7 +147,8 @@ public final class BackupCatalog {
         return new DataWriter(archive, DATA + id + "/", earlier, random);
     }
 
-    /// The marker distinguishes a lost manifest from one that was never written.
+    /// Completes a backup by writing its label, its manifest and then a marker. If the manifest is
+    /// missing later, the marker shows that it was lost rather than never written.
     public void commit(BackupManifest manifest) {
         String id = manifest.getBackup().getId();
         archive.mark(
@@ -181,7 +182,8 @@ public final class BackupCatalog {
                 archive.mark(ROOT + id + "/deleted-" + BackupStore.hex(nowMs));
             }
         } finally {
-            // A full archive has no space for the tombstone until this has run.
+            // Purge even if the tombstone could not be written: a full archive has no space for it
+            // until the data is deleted.
             purge(id);
         }
         for (Matcher entry : entries()) {

@@ -96,7 +96,8 @@ public final class DataWriter {
                 .setVersionMin(Long.MAX_VALUE);
     }
 
-    /// Retries once there is work to lose: after a failure, the caller writes all objects again.
+    /// Stores an object. A failure is retried only if this writer has already stored another
+    /// object. The caller starts over after an exception, so that work would be lost.
     private int put(String name, MessageLite content) {
         for (int attempt = 1; ; attempt++) {
             try {

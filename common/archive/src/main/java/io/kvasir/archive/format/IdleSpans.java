@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /// The version ranges in which tables had no change. One object holds them for all idle tables of a
-/// cluster, in place of an empty log segment for each. Like a manifest, each span is true by
-/// itself.
+/// cluster, in place of an empty log segment for each. A span states a fact that does not depend on
+/// any other object, so spans from any writer can be combined.
 public final class IdleSpans {
     static final String ROOT = "recovery/idle/";
 
@@ -47,7 +47,8 @@ public final class IdleSpans {
         return read(archive, BackupStore.hex(writer), _ -> {});
     }
 
-    /// Skips corrupt objects, without which tables only seem to be archived less far.
+    /// Reads the objects whose names start with a prefix. A corrupt one is skipped. That is safe:
+    /// its tables then only appear to be archived up to an earlier version.
     static IdleSpans read(
             BackupStore archive, String prefix, Consumer<CorruptArchiveException> onCorruption) {
         IdleSpans spans = new IdleSpans();

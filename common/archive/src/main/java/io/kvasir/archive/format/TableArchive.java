@@ -23,8 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The bases and log segments of one table, for point-in-time recovery. Table ids are random UUIDs,
-/// so clusters can share an archive.
+/// The bases and log segments of one table, for point-in-time recovery. A *base* is a scan of the
+/// table, and a *log segment* holds the changes of a range of versions. Each has a manifest that
+/// lists its data objects. Table ids are random UUIDs, so clusters can share an archive.
 public final class TableArchive {
     private static final String TABLES = "tables/";
     private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{64}/)?[0-9A-Za-z-]{1,64}");
@@ -63,7 +64,8 @@ public final class TableArchive {
                 archive.list(tableName.isEmpty() ? TABLES : directory(tableName)).stream()
                         .filter(ENTRY.asMatchPredicate())
                         .map(entry -> entry.substring(entry.indexOf('/') + 1));
-        // A lost entry must not hide a table.
+        // Also look for the tables' directories, so that a table whose entry in the list is lost is
+        // still found.
         Stream<String> stored =
                 tableName.isEmpty()
                         ? archive.directories("recovery/").stream()
@@ -92,7 +94,8 @@ public final class TableArchive {
         archive.mark(directory(tableName) + id);
     }
 
-    /// Returns the name of the table's entry if it is absent. It is written before the first base.
+    /// Returns the name of the table's entry in the archive's list of tables, if that entry is
+    /// lost. It is written before the first base, so it must exist if there is a base.
     Optional<String> lostEntry(String tableName, Timeline timeline) {
         return Optional.of(directory(tableName) + id)
                 .filter(_ ->
@@ -168,7 +171,7 @@ public final class TableArchive {
                         return last;
                     });
         } catch (CorruptArchiveException _) {
-            // The writer of the next segment finds it too, and starts a new base.
+            // The writer of the next segment will find the same corruption, and start a new base.
         }
     }
 
@@ -287,8 +290,9 @@ public final class TableArchive {
         }
     }
 
-    /// Returns the names of the manifests that are absent although they have not expired. A name
-    /// that no other manifest holds ends in `*`.
+    /// Returns the names of the manifests that are absent although they have not expired. If no
+    /// other manifest refers to a lost one, its exact name is unknown, and the name returned ends
+    /// in `*`.
     public List<String> lostManifests(Timeline timeline) {
         return lostManifests(timeline, timeline.segments());
     }
@@ -307,7 +311,9 @@ public final class TableArchive {
                     .ifPresent(previous -> lost.add(name(previous)));
             Span.parse(manifest.getBase())
                     .filter(base -> !timeline.bases().contains(base))
-                    // A base expires together with the log that only it needs.
+                    // A missing base is lost unless it has expired. Garbage collection deletes a
+                    // base together with the log that only it needs, so a remaining log is a sign
+                    // of loss.
                     .filter(base ->
                             base.from() > oldestBase
                                     || timeline.bases().isEmpty()
@@ -316,7 +322,8 @@ public final class TableArchive {
                                             && !hasExpired(base, timeline)))
                     .ifPresent(base -> lost.add(name(base)));
         }
-        // A table is listed only after its first segment is stored, and so is a base.
+        // A table's first segment is stored before the table is listed, and before its first base.
+        // If either exists without a log, the log is lost.
         boolean lacksLog =
                 timeline.newestBase()
                         .map(base -> timeline.end() < base.from() || timeline.windows().isEmpty())
@@ -327,8 +334,9 @@ public final class TableArchive {
         return List.copyOf(lost);
     }
 
-    /// Whether a base that is older than all present ones served only times before the recovery
-    /// period. Its log remains while garbage collection is under way, or if that was interrupted.
+    /// Whether a missing base, which is older than all present ones, was needed only for times
+    /// before the recovery period. Garbage collection has then deleted it. Its log can still be
+    /// present, because the collection is running or was interrupted.
     private boolean hasExpired(Span base, Timeline timeline) {
         long served = Math.min(timeline.reach(base.from()), timeline.bases().getFirst().to());
         Duration period = Duration.ofDays(manifest(timeline.segments().getLast()).getDays());
@@ -363,7 +371,8 @@ public final class TableArchive {
                         .map(name -> data + name.group())
                         .toList();
         expired.forEach(archive::delete);
-        // Not all names in the directory need be those of data objects.
+        // The listing may include names that are not data objects, so there may be more garbage
+        // even if fewer than the limit were deleted.
         if (expired.size() > DELETIONS_MAX / 2) {
             return Remains.GARBAGE;
         }

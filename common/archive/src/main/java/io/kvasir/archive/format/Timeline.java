@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The restorable versions of a table, derived from the names of its manifests. Each manifest is
-/// true by itself, so segments may overlap and may come from any worker.
+/// The restorable versions of a table, derived from the names of its manifests. A manifest is valid
+/// regardless of which others exist, so segments may overlap and may come from any worker.
 public final class Timeline {
     /// A range of restorable versions. Both ends are inclusive.
     public record Window(long from, long to) {}
@@ -47,8 +47,10 @@ public final class Timeline {
         return superseded;
     }
 
-    /// Returns the segments that would refer to a manifest whose loss shortens the windows: the
-    /// first after each gap in the log, and the last of each run that is not restorable.
+    /// Returns the segments to read in order to detect a lost manifest. A segment refers to its
+    /// base and to the previous segment. If a loss has shortened the windows, one of these refers
+    /// to the lost manifest: the first segment, the first after each gap in the log, or the last of
+    /// each run that is not restorable.
     List<Span> edges() {
         List<Window> windows = windows();
         Predicate<Span> isRestorable =

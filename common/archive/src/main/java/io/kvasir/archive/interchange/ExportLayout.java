@@ -40,7 +40,8 @@ public final class ExportLayout {
     private static final Pattern DATA_FILE =
             Pattern.compile("\"dataFileS3Key\"\\s*:\\s*\"[^\"]*/([^\"/]+)\"");
 
-    /// Places where the names of objects have a meaning for backups.
+    /// The key prefixes that backups use. An export must not write there, because its objects could
+    /// be mistaken for parts of a backup.
     private static final Pattern RESERVED =
             Pattern.compile(
                     "(backup-data|recovery|tables|maps)/|backups/[^/]*/(deleted-|manifest)");

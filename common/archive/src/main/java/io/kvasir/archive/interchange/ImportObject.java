@@ -96,7 +96,8 @@ public final class ImportObject implements RecordSource, AutoCloseable {
         }
     }
 
-    /// Whether the last record stands for an unreadable rest of the object.
+    /// Whether reading ended early because the rest of the object is unreadable. The last record is
+    /// then a bad one that reports this.
     public boolean isCutShort() {
         return isCutShort;
     }

@@ -3,8 +3,8 @@ package io.kvasir.archive.interchange;
 import java.io.IOException;
 import java.io.Reader;
 
-/// A filter that puts each of several JSON objects in a line on a line of its own. Every line
-/// starts afresh, so a malformed record spoils no later line.
+/// A filter that inserts a line break between JSON objects that share a line. Its state is reset at
+/// each line break, so a malformed record does not affect later lines.
 final class JsonLineBreaks extends Reader {
     private final Reader input;
     private final char[] buffer = new char[8192];

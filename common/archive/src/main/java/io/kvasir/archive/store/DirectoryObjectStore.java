@@ -41,8 +41,8 @@ public final class DirectoryObjectStore implements ObjectStore {
         return root;
     }
 
-    /// Whether the directory is missing or empty, as the mount point of an absent volume is. A
-    /// store that has been written to never is.
+    /// Whether the directory is missing or empty, like the mount point of a volume that is not
+    /// mounted. This is never true once the store has been written to.
     public boolean isBare() throws IOException {
         try (Stream<Path> children = Files.list(root)) {
             return children.allMatch(child -> child.endsWith("lost+found"));

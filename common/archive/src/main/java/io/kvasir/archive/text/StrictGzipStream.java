@@ -74,7 +74,8 @@ public final class StrictGzipStream extends GZIPInputStream {
             return read;
         }
 
-        /// Never 0: the decoder would stop between two members when a pipe is slow.
+        /// Never returns 0. The JDK's decoder would take that for the end of the data if it
+        /// happened between two members, as it can with a slow pipe.
         @Override
         public int available() {
             return 1;

@@ -62,8 +62,9 @@ public final class TableRows {
         this.dialect = dialect;
     }
 
-    /// The next row that is not blank; empty at the end. Only a spreadsheet writes blank rows with
-    /// separators: from a database, they are records.
+    /// The next row that is not blank; empty at the end. A row of only separators counts as blank
+    /// in plain CSV, where spreadsheets write such rows. In a database's output it is a record
+    /// whose cells are empty.
     ///
     /// @throws IOException if a quote stays open for longer than any item can be
     public Optional<Row> next() throws IOException {
