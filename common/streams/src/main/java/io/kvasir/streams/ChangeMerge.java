@@ -60,7 +60,8 @@ public final class ChangeMerge {
     ///
     /// @param partitions their number; their responses share the byte limit
     public ReadChangesRequest.Builder next(int partitions) {
-        // Within its version, a position gives only the number of earlier changes, not their keys.
+        // A position has no key, only a rank: the number of changes of its version that were
+        // already read. Those are read again and skipped, so request that many more.
         int before = rank == 0 ? after.rank() : 0;
         return ReadChangesRequest.newBuilder()
                 .setFrom(version)
@@ -152,7 +153,8 @@ public final class ChangeMerge {
         }
         Position reached = changes.isEmpty() ? after : changes.getLast().position();
         Position next = Position.behind(complete);
-        // This replica may lag behind the one that responded before.
+        // Never move the position back: this replica may lag behind the one that served the
+        // previous page.
         return Optional.of(next.compareTo(reached) > 0 ? next : reached);
     }
 

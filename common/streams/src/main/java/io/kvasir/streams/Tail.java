@@ -81,8 +81,8 @@ final class Tail {
         this.usedNanos = nanoTime.getAsLong();
     }
 
-    /// Extends the cached range back to `from`, given that no change lies between the two
-    /// positions.
+    /// Extends the cached range back to `from` if it begins between `from` and `to`. The caller
+    /// guarantees that no change lies between those two positions.
     synchronized void reach(Position from, Position to) {
         if (from.compareTo(begin) < 0 && to.compareTo(begin) >= 0) {
             begin = from;
@@ -149,7 +149,8 @@ final class Tail {
 
     private synchronized ChangePage nothing(ReadChanges request) {
         Position reached = end;
-        // Changes that arrived just now are left for the next request.
+        // The wait has timed out. Advance the reader's position only if no change has arrived just
+        // now, which the next request must return.
         boolean isPassed =
                 reached != null && reached.compareTo(request.after()) > 0 && kept(request) == null;
         Position next = isPassed && reached != null ? reached : request.after();

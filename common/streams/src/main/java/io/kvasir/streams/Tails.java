@@ -77,7 +77,9 @@ public final class Tails {
                                         nanoTime));
         tail.reach(request.after(), reached);
         @Nullable CompletableFuture<ChangePage> next = tail.await(request, waitNanos);
-        // A lagging replica responded. It will also receive the changes that the tail evicted.
+        // The tail has already evicted the changes after this position, so the empty page came from
+        // a lagging replica. Wait at the nodes instead: that replica will receive those changes
+        // too.
         return next != null ? next : nodes.apply(request, deadline);
     }
 

@@ -157,7 +157,8 @@ final class GroupSearch {
             } else {
                 idle.add(probe);
                 Instant noted = probe.progress().position().time();
-                // Keep the position at a gap, so that the next batch reports it.
+                // Advance the position in an idle shard, unless changes were trimmed unread. The
+                // old position must then stay, so that the next batch reports the gap.
                 if (!probe.isGap() && noted.plus(STILL_MAX).isBefore(next.get().time())) {
                     group.pass(probe, next.get(), false);
                 }

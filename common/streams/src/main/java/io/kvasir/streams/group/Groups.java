@@ -165,7 +165,8 @@ public final class Groups {
         if (state.gone(shards.list(table, stream, caller), FORGOTTEN_MAX).isEmpty()) {
             return List.of();
         }
-        // The progress may come from a newer listing, so list again. Removed shards never return.
+        // The cached listing may be older than the group's progress, and so lack new shards. List
+        // again before deleting: a shard that is missing from a fresh listing is gone for good.
         List<Shard> now = DataPlane.await(shards.streams().shards(table, stream, caller));
         GroupState.Gone gone = state.gone(now, FORGOTTEN_MAX);
         states.remove(reader, gone.read(), caller);

@@ -24,8 +24,9 @@ import java.util.SequencedMap;
 /// changes.
 record StreamSuccession(
         GroupStates states, ChangeStreams streams, GroupName group, Table table, Caller caller) {
-    /// A shard id that no stream has. A group reports an unfinished shard that is missing from its
-    /// stream as a gap, so this entry carries a gap from one stream into the next.
+    /// A shard id that no stream has. It is recorded in the group's state for a new stream if
+    /// changes of the previous one expired unread. The group treats an unfinished shard that is
+    /// missing from its stream as a gap, so it then reports that loss.
     private static final String EXPIRED_SHARD = "expired";
 
     /// The stream that a group reads, and its progress there.
@@ -47,7 +48,8 @@ record StreamSuccession(
         }
         OptionalInt begun = states.newestStream(group, table.id(), caller);
         Current current = begun.isPresent() ? resume(begun.getAsInt()) : create(newest, start);
-        // Only DISABLED guarantees that no partition opens another shard.
+        // Move on to the next stream only if this one is DISABLED. In any other state, a partition
+        // may still open another shard.
         while (current.stream().number() != newest.number()
                 && current.stream().state() == ChangeStream.State.DISABLED) {
             List<Shard> shards = DataPlane.await(streams.shards(table, current.stream(), caller));

@@ -47,8 +47,9 @@ record WatchPosition(
         return !shard.isOpen() && Long.compareUnsigned(of(shard).version(), shard.closed()) > 0;
     }
 
-    /// Whether a shard that was not sent completely is no longer retained. Only its children, which
-    /// opened when it closed, still show that it existed.
+    /// Whether a shard has expired before all its changes were sent. Such a shard is no longer
+    /// listed. It is detected through its children, which name it as their parent and opened at the
+    /// version at which it closed.
     boolean missesShardOf(Collection<Shard> retained) {
         Set<String> ids = retained.stream().map(Shard::id).collect(Collectors.toSet());
         for (Shard shard : retained) {
