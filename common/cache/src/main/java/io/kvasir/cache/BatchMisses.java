@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of one batch get that missed the cache. A batch's response does not pair items with
-/// keys, so this class matches them by their key attributes, which rules out projections.
+/// The keys of one batch get that missed the cache. A batch's response does not say which key each
+/// item belongs to, so this class matches them by their key attributes. It cannot be used with a
+/// projection, which may omit those.
 public final class BatchMisses {
     /// @param item null if the item does not exist
     public record Outcome(Object cacheKey, Token token, Item key, @Nullable Item item) {}

@@ -41,7 +41,8 @@ public record SystemEnvironment(
         try {
             var unused = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closing) {
-            // The feed stops, and its results exceed their bound.
+            // The process is shutting down. The feed stops polling, so its cached results soon
+            // become too old to be served.
         }
     }
 }

@@ -20,7 +20,8 @@ public final class Token {
     /// The expiry time of a result that must not be stored.
     private static final long UNKNOWN = 0;
 
-    /// TTL ignores times more than five years ago, such as the 0 that often stands for "never".
+    /// Times before this, in seconds since 1970, count as no expiry. TTL ignores times more than
+    /// five years ago, such as the 0 that often stands for "never".
     private static final long LONG_AGO_SECONDS = 1_000_000_000;
 
     private final InvalidationFeed feed;
@@ -76,7 +77,9 @@ public final class Token {
         if (all.size() < count || attribute.isEmpty() || !table.expiry().isOn()) {
             return UNKNOWN;
         }
-        // A local index hides items by attributes that it does not project; a global one cannot.
+        // An item without the TTL attribute may still expire if the result is partial. That
+        // includes a local index that does not project the attribute, because it hides expired
+        // items regardless. A global index can hide them only by an attribute that it projects.
         boolean partial =
                 projected
                         || (order.isLocal()
