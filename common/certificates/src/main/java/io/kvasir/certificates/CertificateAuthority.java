@@ -105,7 +105,8 @@ public final class CertificateAuthority {
 
     static X509CertificateHolder selfSigned(KeyPair keys, Instant notBefore, Instant notAfter)
             throws GeneralSecurityException, IOException, OperatorCreationException {
-        // Verifiers look issuers up by name, and trust two authorities during a rotation.
+        // Each authority gets a unique name. Verifiers look an issuer up by its name, and during a
+        // rotation they trust two authorities at once.
         X500Name name =
                 new X500Name("CN=Kvasir CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         return sign(

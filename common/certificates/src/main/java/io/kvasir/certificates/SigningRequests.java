@@ -47,7 +47,8 @@ public final class SigningRequests {
 
     private SigningRequests() {}
 
-    /// Creates an authority that is valid at all times, so that no wrong clock can spoil it.
+    /// Creates an authority whose certificate is valid from 1970 and never expires, so that it is
+    /// accepted even if a machine's clock is wrong.
     public static Keyed newAuthority() {
         return unchecked(() -> {
             KeyPair keys = CertificateAuthority.newKeys();
