@@ -26,7 +26,8 @@ final class ArgumentEncoding {
         }
     }
 
-    /// Compares with the process's own bytes. False on a system that does not show them.
+    /// Whether an argument is exactly the bytes that the process was started with, as the operating
+    /// system reports them. False on a system that does not report them.
     ///
     /// @param fromEnd the argument's position; 1 for the last
     private static boolean isAsTyped(String argument, int fromEnd) {

@@ -46,8 +46,8 @@ public final class TrainingRunCommand implements Callable<Integer> {
     private static final String PART = "p";
     private static final String SORT = "s";
 
-    /// Options of the training JVM for client commands, which must load the same classes as they
-    /// do.
+    /// The options of the JVM that trains the cache for client commands. They must make it load the
+    /// same classes as those commands do.
     private static final List<String> COMMAND_JVM_OPTIONS =
             List.of(
                     "--enable-native-access=ALL-UNNAMED",
@@ -58,8 +58,8 @@ public final class TrainingRunCommand implements Callable<Integer> {
                     "-XX:TieredStopAtLevel=1",
                     "-Dio.netty.transport.noNative=true",
                     "-Dio.netty.jfr.enabled=false",
-                    // With profiles, every command would compile everything that the training run
-                    // did.
+                    // Record no method profiles. With them, every short command would compile all
+                    // the methods that the training run compiled.
                     "-XX:+IgnoreUnrecognizedVMOptions",
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-AOTRecordTraining");

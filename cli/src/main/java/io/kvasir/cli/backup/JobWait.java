@@ -18,10 +18,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// A wait for backups, restores or bulk operations. It polls them in turns, so that it shows each
-/// error at once.
+/// A wait for backups, restores or bulk operations. It polls the jobs in turn, so that an error in
+/// any of them is shown at once.
 ///
-/// @param command shows the jobs later
+/// @param command the command that is suggested for checking on the jobs if the wait fails
 public record JobWait<T>(
         Screen screen,
         UnaryOperator<T> describe,

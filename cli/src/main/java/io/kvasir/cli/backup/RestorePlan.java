@@ -146,7 +146,8 @@ record RestorePlan(
         return new RestorePlan(chosen, deleted, later, problems, ambiguous);
     }
 
-    /// The names of tables that existed at the same time, and so are of different clusters.
+    /// Returns the names that the backups show for two tables at the same time. Such tables must
+    /// belong to different clusters.
     private static Stream<String> coexisting(List<Backup> backups, long timeMs) {
         Map<String, Backup> newest = new TreeMap<>();
         backups.stream()
@@ -172,7 +173,8 @@ record RestorePlan(
                 .map(backup -> backup.getTable().getName());
     }
 
-    /// Within one cluster, a table is deleted before another takes its name.
+    /// Returns the names of which several undeleted tables can be restored. They must belong to
+    /// different clusters, because within one a table is deleted before another takes its name.
     private static SortedSet<String> ambiguous(List<RecoveryStatus> recoverable, long timeMs) {
         Map<String, String> ids = new HashMap<>();
         SortedSet<String> ambiguous = new TreeSet<>();
@@ -194,7 +196,8 @@ record RestorePlan(
         return RestoreSource.newBuilder().setTable(table).setTableId(id).setTimeMs(timeMs);
     }
 
-    /// Whether all sources hold one moment, so that no transaction is restored in part.
+    /// Whether all tables are restored to the same time, so that no transaction is restored in
+    /// part.
     boolean isConsistent() {
         return sources.values().stream().map(RestoreSource::getTimeMs).distinct().count() <= 1;
     }

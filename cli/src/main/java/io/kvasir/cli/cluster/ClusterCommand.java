@@ -77,7 +77,8 @@ public final class ClusterCommand {
                     throw e;
                 }
             }
-            // An older router or leader lacks the method, so it cannot name the servers.
+            // The router or the leader is too old to know the method, so its error does not say
+            // which servers are older. Find them in the health report.
             List<String> older =
                     client.admin().health().getServersList().stream()
                             .filter(server -> !server.getVersion().equals(ProcessRecord.VERSION))

@@ -103,11 +103,11 @@ public final class DebugBundleCommand implements Callable<Integer> {
                                                     .orElse(List.of()))
                                     .build()));
         } else {
-            // Any control plane that still runs.
+            // The servers are unknown, so ask whichever control plane still runs.
             others.add(ServerInfo.newBuilder().setRole("control-plane").build());
         }
-        // Routers may share an id, so only a sole bearer of this router's id is known to be this
-        // router.
+        // This router's diagnostics are already collected, so leave it out of the others. Routers
+        // may share an id, so it can be recognized only if no other server has its name.
         List<ServerInfo> same =
                 others.stream().filter(each -> name(each).equals(name(own.getServer()))).toList();
         if (same.size() == 1) {

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// A drain that lasts until its node can be stopped, across failovers of the control plane.
+/// A wait that drains a node until it can be stopped. It continues across failovers of the control
+/// plane.
 public record DrainWait(ClusterAdmin admin, String node, Screen screen) {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final int CONSECUTIVE_FAILURES_MAX = 5;
@@ -30,8 +31,8 @@ public record DrainWait(ClusterAdmin admin, String node, Screen screen) {
                                 .filter(each -> each.getNode().getId().equals(node))
                                 .findFirst();
                 if (status.isEmpty()) {
-                    // The chart's hook also drains pods that never registered, so this is no
-                    // failure.
+                    // The Helm chart's hook also drains pods that never registered, so an unknown
+                    // node is not an error.
                     List<String> known =
                             cluster.getNodesList().stream()
                                     .map(each -> each.getNode().getId())
@@ -91,7 +92,8 @@ public record DrainWait(ClusterAdmin admin, String node, Screen screen) {
         }
     }
 
-    /// A node that a new leader has not heard from yet counts as a target.
+    /// Whether each of the node's partitions has another node to move to. A node that has not yet
+    /// reported to a new control plane leader counts as one.
     static boolean hasTargets(
             DescribeClusterResponse cluster, NodeStatus from, List<String> regions) {
         String zone = from.getNode().getZone();
@@ -107,8 +109,10 @@ public record DrainWait(ClusterAdmin admin, String node, Screen screen) {
                 .allMatch(partition -> targets.stream().anyMatch(to -> !isOn(partition, to)));
     }
 
-    /// A node deletes a replica only after its successor has joined. A silent node reports nothing,
-    /// so the successors must have caught up.
+    /// Returns the number of replicas that still keep the node from stopping. A live node deletes a
+    /// replica only after its replacement has joined, so its own count is reliable. A silent node
+    /// reports nothing, so every partition with a lagging replica counts, in case that is a
+    /// replacement.
     static long left(DescribeClusterResponse cluster, NodeStatus from) {
         long assigned =
                 cluster.getPartitionsList().stream()

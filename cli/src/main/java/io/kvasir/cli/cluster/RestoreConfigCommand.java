@@ -118,7 +118,8 @@ public final class RestoreConfigCommand implements Callable<Integer> {
                 .formatted(document.getVersion(), Instant.ofEpochMilli(document.getChangedAtMs()));
     }
 
-    /// The users come last, because they may not include the caller.
+    /// Restores the settings, and then the users. The restored users may not include the caller,
+    /// who could then change nothing more.
     private void restore(ConfigDocument users, Map<String, String> settings) {
         try (KvasirClient client = connection.open()) {
             long present = client.admin().users().getVersion();

@@ -35,8 +35,9 @@ final class SurvivingMaps {
                                 + "' is missing, corrupt or not a map-cache file or an old control plane's data directory"));
     }
 
-    /// The newest map, with the tables that only older ones have, because an earlier recovery may
-    /// have missed them. Nodes report those that were deleted.
+    /// Returns the newest map, plus the tables that only older maps have, because an earlier
+    /// recovery may have missed those. This does not bring deleted tables back: the nodes report
+    /// which were deleted.
     static MapUpdate merge(List<MapUpdate> maps) {
         List<MapUpdate> newestFirst =
                 maps.stream()

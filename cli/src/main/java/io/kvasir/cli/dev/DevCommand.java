@@ -223,8 +223,9 @@ public final class DevCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// Forwards the console's fixed port, and all ports on `::1`. A proxy binds last and can fall
-    /// back, so concurrent starts do not fail over that port.
+    /// Starts proxies for the console's usual port, and for all ports on `::1`. The console itself
+    /// listens on a free port. If another process takes the usual one, only the proxy fails, so
+    /// concurrent starts do not fail because of it.
     private Ports publish(Ports ports, int consolePort, Deque<AutoCloseable> running)
             throws IOException {
         int console = ports.console();
@@ -237,11 +238,12 @@ public final class DevCommand implements Callable<Integer> {
                                 new InetSocketAddress(Ipv6Loopback.IPV4, console)));
                 console = consolePort;
             } catch (BindException taken) {
-                // The greeting has the control plane's own port instead.
+                // The port is taken, so the ready message shows the control plane's own port.
             }
         }
         if (IPV4_LOOPBACK.contains(host)) {
-            // A socket on 0.0.0.0 is usually dual-stack, so the port on ::1 is the cluster's own.
+            // Warn of a taken port only when bound to 127.0.0.1. A socket on 0.0.0.0 usually
+            // listens on ::1 too, so there the port is taken by the cluster itself.
             running.push(
                     Ipv6Loopback.open(
                             List.of(ports.grpc(), ports.http(), ports.dynamoDb(), console),
@@ -381,7 +383,8 @@ public final class DevCommand implements Callable<Integer> {
             cluster.requireFreePorts();
         }
         if (regions.areLinked()) {
-            // Again, because the links must lead to that host.
+            // Create the links again, because their targets include the host, which may have
+            // changed.
             RegionLinks.create(regions.first().directory(), regions.clusters(), ports);
         }
     }

@@ -94,8 +94,8 @@ public final class TrialOptions {
                         Archives.parse(List.of(("local=" + location).split(",", -1))).close());
     }
 
-    /// Call this before creating a cluster, which would keep its ports and its size even if it
-    /// cannot start.
+    /// Call this before creating a cluster. Its directory stores the ports and the size, and would
+    /// keep them even if the cluster could not start.
     public void requireFreePorts(int grpcPort, int httpPort, int dynamodbPort) {
         requireFree("--grpc-port", grpcPort);
         requireFree("--http-port", httpPort);

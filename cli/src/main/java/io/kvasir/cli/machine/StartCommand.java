@@ -132,8 +132,9 @@ public final class StartCommand implements Callable<Integer> {
         return flags;
     }
 
-    /// A member's token file may be gone. For a new machine, a blank token must not found a
-    /// cluster.
+    /// Reads the join token, if there is one. A machine that has already joined ignores a missing
+    /// token file or a blank token. For a new machine both are errors, because it would otherwise
+    /// create a cluster of its own.
     private Optional<JoinToken> token(boolean isNew) throws IOException {
         if (token != null && tokenFile != null) {
             throw new InvalidArgumentException("pass only one of --join and --join-file");
@@ -151,7 +152,8 @@ public final class StartCommand implements Callable<Integer> {
 
     private void greet(String id, MachineDirectory directory, boolean isFounder) {
         MachineSettings settings = MachineSettings.stored(directory);
-        // Any other output may be a log.
+        // Print a join token only to a terminal. Other output may be a log, which must not hold the
+        // secret.
         String join = isFounder && screen.isTerminal() ? firstToken(directory) : "";
         screen.out()
                 .printf(

@@ -22,8 +22,9 @@ public record ClientSecurity(Map<Part, String> parts) {
     private static final List<Part> CALLER =
             List.of(Part.ACCESS_KEY, Part.SECRET, Part.SESSION_TOKEN, Part.ROLE, Part.TOKEN_FILE);
 
-    /// A setting. Its variable differs from those of servers, whose environment a command may
-    /// share. Its name is stored in the contexts file.
+    /// One security setting. Its environment variable has a different name from the servers' own,
+    /// because a command may run in a server's environment. The constant's name is stored in the
+    /// contexts file.
     public enum Part {
         TLS("KVASIR_ENDPOINT_TLS"),
         AUTHORITY("KVASIR_ENDPOINT_AUTHORITY"),

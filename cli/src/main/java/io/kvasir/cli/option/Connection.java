@@ -94,8 +94,10 @@ public final class Connection {
         }
     }
 
-    /// Flags come first. A named context then replaces the environment. The current context applies
-    /// only if it supplies the endpoints, so that its secret goes to no other server.
+    /// Chooses the endpoints and security settings. Flags take precedence. With `--context`, the
+    /// rest comes from that context, and the environment is ignored. Otherwise the current context
+    /// applies only if it also supplies the endpoints, so that its secret is sent to no other
+    /// server.
     Destination destination(Map<String, String> environment, Supplier<Contexts> stored) {
         if (context != null) {
             Contexts contexts = stored.get();
@@ -200,7 +202,8 @@ public final class Connection {
     public KvasirClient openAt(String endpoint, Duration timeout) {
         ClientSecurity security = destination(System.getenv(), Contexts::ofUser).security();
         if (ownedMachine().isPresent()) {
-            // The owner's key must not leave its machine.
+            // Only this machine's router knows the owner's key, which must not be sent elsewhere.
+            // Use the key of the user `admin` instead.
             var key =
                     MachineDirectory.usual(System.getenv())
                             .userKey("admin")

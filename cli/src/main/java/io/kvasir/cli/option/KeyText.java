@@ -54,7 +54,8 @@ public final class KeyText {
         return requireKey(new Item(attributes));
     }
 
-    /// The server's error for a wrong key is DynamoDB's, which does not name the table's key.
+    /// Checks that an item has all key attributes. The server would check too, but with DynamoDB's
+    /// error text, which does not name the table's key.
     private Item requireKey(Item item) {
         List<String> key =
                 Stream.concat(Stream.of(schema.partitionKey()), schema.sortKey().stream())

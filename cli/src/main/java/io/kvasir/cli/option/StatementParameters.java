@@ -36,7 +36,8 @@ public final class StatementParameters {
         if (texts.isEmpty()) {
             return List.of();
         }
-        // No literal equals these, because an argument cannot contain NUL.
+        // Parse the statement with a marker in place of each parameter, to find the attributes that
+        // it is used with. No literal can equal a marker, because an argument cannot contain NUL.
         List<AttributeValue> markers =
                 IntStream.range(0, texts.size())
                         .<AttributeValue>mapToObj(i -> AttributeValue.of("\0" + i))

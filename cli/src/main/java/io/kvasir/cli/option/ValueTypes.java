@@ -87,7 +87,8 @@ public final class ValueTypes {
         if (!asKeys.isEmpty() && jsonOrBare(text) instanceof AttributeValue.NumberValue) {
             parser.warnIfNormalized(label, text, value);
         }
-        // An item that is older than an index can have another type for its key.
+        // Check index keys against the sample too. An item that was written before the index was
+        // created can have another type for the attribute.
         uses.stream()
                 .filter(use -> !isTableKey(use.path()))
                 .forEach(use -> check.warnIfDifferent(label, text, value, use));
@@ -123,7 +124,8 @@ public final class ValueTypes {
                 case ListValue _, MapValue _ ->
                         throw new InvalidArgumentException(
                                 "a key is never a list or a map; for this text, write a JSON string");
-                // The server rejects it, which is better than storing the text "null".
+                // Pass null on, although the server rejects it for a key. That is better than
+                // storing the text "null".
                 case NullValue none when role == Role.ASSIGNED -> none;
                 default -> KeyText.ofType(key.name(), key.type(), text);
             };
@@ -147,7 +149,9 @@ public final class ValueTypes {
                 && List.of("S", "N", "B").contains(map.entries().firstEntry().getKey());
     }
 
-    /// DynamoDB JSON states its type. For an index key, that can select the items that violate it.
+    /// Parses a key's value in DynamoDB JSON, which states its own type. For a table's key that
+    /// must be the declared type. For an index key it may differ, so that a command can select the
+    /// items whose value is not a valid index key.
     private AttributeValue typed(MapValue map, KeyAttribute key) {
         AttributeValue value = JsonItems.typedValue(map);
         if (isTableKey(Path.of(key.name())) && !value.typeName().equals(key.type().name())) {

@@ -95,7 +95,8 @@ public final class NodeCommand extends ServerCommand<NodeConfig> {
         try (KvasirClient client = target.connection.open()) {
             return wait.run(() -> {
                 Operation progress = client.admin().startMaintenance(target.node, asked.get());
-                // Later calls only report, so they cannot undo another operator's end-maintenance.
+                // Later polls pass no duration, so they only report the progress. Otherwise they
+                // could start the maintenance again after another operator has ended it.
                 asked.set(Duration.ZERO);
                 if (progress.getEnded()) {
                     OperationPrinter.print(screen, target.output, progress);

@@ -44,7 +44,8 @@ final class RedactedLog extends AppenderBase<ILoggingEvent> {
             Pattern.compile(
                     "io\\.kvasir\\.(control\\.(app|reconcile)|replication|node\\.app|routing\\.map|runtime\\.diagnostics)\\..*");
 
-    /// Longer than a storage or cluster id, and shorter than a key's keyspace and hash.
+    /// Matches a key in hexadecimal. The minimum length is above that of a storage or cluster id,
+    /// and below that of a key's keyspace and hash together.
     private static final Pattern KEY = Pattern.compile("\\p{XDigit}{18,}");
 
     static synchronized void install() {

@@ -49,7 +49,8 @@ final class HotKeysOutput {
         }
         int partitionKeyAttributes = attributes(ranking.getPartitionKeys(0));
         for (HotKey key : ranking.getItemsList()) {
-            // Without a sort key, items repeat the partition keys.
+            // In a table without a sort key, an item's key is its partition key, which is already
+            // listed.
             if (attributes(key) > partitionKeyAttributes) {
                 table.row(row(key, "item", total));
             }

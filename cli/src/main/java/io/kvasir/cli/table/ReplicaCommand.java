@@ -180,7 +180,7 @@ public final class ReplicaCommand {
                     ReplicasResponse state = first;
                     while (find(state, region).filter(isPending).isPresent() && !end.isExpired()) {
                         line.set(TableStatus.shown(find(state, region).orElseThrow()));
-                        // A change of replicas needs every region.
+                        // Show the errors of all regions, because any of them can block the change.
                         for (TableReplica each : state.getReplicasList()) {
                             if (shown.add(each.getError())) {
                                 String job = "replication with " + each.getRegion();

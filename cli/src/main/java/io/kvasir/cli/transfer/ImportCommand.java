@@ -228,7 +228,9 @@ public final class ImportCommand implements Callable<Integer> {
     ///   their files include the table's name
     private record Target(String table, boolean isNew, boolean isOneOfMany) {}
 
-    /// Creates the table last: with a wrong key, it would be in the way of the corrected command.
+    /// Imports into a table that does not exist yet. The table is created only after the checks of
+    /// the input. One with a wrong key would otherwise have to be deleted before the corrected
+    /// command could run.
     ///
     /// @param given the keys, with S for each type that the user left out
     private int importIntoNew(

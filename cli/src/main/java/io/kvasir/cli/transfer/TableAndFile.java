@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The table and the file on the command line of `import` or `export`: `TABLE FILE`, or `--table
 /// TABLE FILE`.
 record TableAndFile(Optional<String> table, Optional<String> file) {
-    /// A table may have such a name, but swapped arguments or a shell glob are far more likely.
+    /// Matches an argument that looks like a file. A table may have such a name, but swapped
+    /// arguments or a shell glob are far more likely.
     private static final Pattern FILE_NAME =
             Pattern.compile("(?i)-|.*[/\\\\].*|.*\\.(jsonl?|ndjson|csv|tsv|txt|gz|zip)");
 
@@ -20,7 +21,7 @@ record TableAndFile(Optional<String> table, Optional<String> file) {
                 : of("import", option, arguments);
     }
 
-    /// A single argument is the table, unless `--table` names that.
+    /// A single argument is the table. If `--table` is given, it is the file.
     static TableAndFile ofExport(@Nullable String option, List<String> arguments) {
         return of("export", option, arguments);
     }

@@ -228,7 +228,8 @@ public final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /// A misspelt name creates a group, which must not go unnoticed.
+    /// Says so if the group does not exist yet. A misspelled name would otherwise create a new
+    /// group without anybody noticing.
     private void announceIfNew(FailedChanges failed) {
         try {
             if (!failed.groupExists()) {

@@ -142,7 +142,8 @@ public final class CanCommand implements Callable<Integer> {
                 .orElseThrow(() -> new InvalidArgumentException("there is no role '" + name + "'"));
     }
 
-    /// The role's trust takes the place of an Allow.
+    /// Prints whether a user may assume a role. That needs no Allow: the role must trust the user,
+    /// and no policy may deny it.
     private boolean canAssume(Users users, User user, Account account) {
         String prefix = resource.startsWith(ROLE) ? ROLE : account.roleArn("");
         if (!resource.startsWith(prefix)) {

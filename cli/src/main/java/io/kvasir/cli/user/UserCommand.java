@@ -114,7 +114,8 @@ public final class UserCommand {
         return 0;
     }
 
-    /// A Deny may be in a policy that is replaced, or depend on a tag that is.
+    /// Describes the changes that may lift a restriction on a user: a replaced policy that had a
+    /// Deny, and a removed tag, on which a Deny may depend.
     private static List<String> lostRestrictions(String name, JsonNode before, JsonNode changes) {
         List<String> lost = new ArrayList<>();
         if (changes.has("policies")) {

@@ -27,8 +27,9 @@ record UsersFileEditor(Path file) {
         return StrictJson.within("users file " + file, () -> Users.parse(UsersFile.read(file)));
     }
 
-    /// Replaces the file if the result is valid. The new content is written to a lock file, so that
-    /// a concurrent edit cannot bring back a removed key.
+    /// Replaces the file if the result is valid. The new content is written to a lock file, which
+    /// is then renamed. Only one command can create that file, so a concurrent edit cannot
+    /// overwrite this one and bring back a removed key.
     void edit(Consumer<ObjectNode> change) throws IOException {
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         Path lock = Path.of(target + ".lock");
@@ -58,7 +59,8 @@ record UsersFileEditor(Path file) {
             Files.deleteIfExists(lock);
             throw e;
         }
-        // Not part of the rename, because after that the lock may be another command's.
+        // This is outside the try block, whose handler deletes the lock file. After the rename, a
+        // file of that name would belong to another command.
         DurableFiles.syncDirectory(target.resolveSibling("."));
     }
 

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 
 /// The options that select the users to read or edit: those of a file, or those of a cluster.
 final class UsersOption {
-    /// Each conflict means that another command has succeeded.
+    /// The limit on attempts after concurrent changes. It can be high, because each conflict means
+    /// that another command has succeeded.
     private static final int ATTEMPTS_MAX = 50;
 
     @Option(

@@ -1,4 +1,4 @@
-/// The `user` command, which edits and queries a users file. It never contacts a cluster.
+/// The `user` command, which edits and queries the users of a cluster or of a users file.
 @NullMarked
 package io.kvasir.cli.user;
 
