@@ -3,6 +3,7 @@ package io.kvasir.bench.compare;
 import io.kvasir.bench.application.Applications.Step;
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
+import io.kvasir.bench.store.Writers;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.Feature;
 import io.kvasir.bench.workload.Shape;
@@ -10,15 +11,10 @@ import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// A loader that fills a store with the data set before it is measured.
 final class DatasetLoader {
@@ -122,23 +118,6 @@ final class DatasetLoader {
     }
 
     private static void all(long from, long to, Step step) throws Exception {
-        AtomicLong next = new AtomicLong(from);
-        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<?>> running = new ArrayList<>();
-            for (int i = 0; i < WRITERS; i++) {
-                running.add(
-                        writers.submit(() -> {
-                            for (long n = next.getAndIncrement();
-                                    n < to;
-                                    n = next.getAndIncrement()) {
-                                repeat(step, n);
-                            }
-                            return null;
-                        }));
-            }
-            for (Future<?> writer : running) {
-                writer.get();
-            }
-        }
+        Writers.each(from, to, WRITERS, number -> repeat(step, number));
     }
 }

@@ -7,6 +7,7 @@ import io.kvasir.bench.load.Window;
 import io.kvasir.bench.process.ServerCpu;
 import io.kvasir.bench.process.ServerUse;
 import io.kvasir.bench.servers.Variant;
+import io.kvasir.bench.store.Writers;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableDescription;
@@ -21,19 +22,13 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.runtime.lifecycle.Polling;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
 import java.util.function.ObjDoubleConsumer;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -149,10 +144,10 @@ public final class TablesBenchmark extends ClusterBenchmark {
     /// The last tables are created one at a time, and timed.
     private static void grow(
             KvasirClient client, int from, int to, ObjDoubleConsumer<String> figure)
-            throws InterruptedException, ExecutionException {
+            throws Exception {
         long start = System.nanoTime();
         int timed = to - FEATURES_EVERY;
-        inParallel(IntStream.range(from, timed), number -> create(client, number));
+        Writers.each(from, timed, CALLERS, number -> create(client, (int) number));
         IntStream.range(from, timed).forEach(number -> awaitRestorable(client, number));
         figure.accept("growth_s", secondsSince(start));
         double[] millis = new double[to - timed];
@@ -257,20 +252,6 @@ public final class TablesBenchmark extends ClusterBenchmark {
         if (!Polling.until(condition, POLL, TIMEOUT)) {
             throw new IllegalStateException(
                     "timed out after %d s waiting until %s".formatted(TIMEOUT.toSeconds(), what));
-        }
-    }
-
-    private static void inParallel(IntStream numbers, IntConsumer action)
-            throws InterruptedException, ExecutionException {
-        ExecutorService pool = Executors.newFixedThreadPool(CALLERS, Thread.ofVirtual().factory());
-        try {
-            List<Future<?>> calls = new ArrayList<>();
-            numbers.forEach(number -> calls.add(pool.submit(() -> action.accept(number))));
-            for (Future<?> call : calls) {
-                call.get();
-            }
-        } finally {
-            pool.shutdownNow();
         }
     }
 }

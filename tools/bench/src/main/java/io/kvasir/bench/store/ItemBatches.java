@@ -6,10 +6,6 @@ import io.kvasir.model.item.Item;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /// A loader that fills a Kvasir table with concurrent batch writes.
@@ -42,23 +38,11 @@ public final class ItemBatches {
     }
 
     private void writeAll(long items, LongFunction<BatchWrite.Write> write) throws Exception {
-        AtomicLong next = new AtomicLong();
-        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<?>> running = new ArrayList<>();
-            for (int i = 0; i < WRITERS; i++) {
-                running.add(
-                        writers.submit(() -> {
-                            for (long from = next.getAndAdd(BATCH);
-                                    from < items;
-                                    from = next.getAndAdd(BATCH)) {
-                                writeBatch(from, Math.min(items, from + BATCH), write);
-                            }
-                        }));
-            }
-            for (Future<?> writer : running) {
-                writer.get();
-            }
-        }
+        Writers.each(
+                0,
+                Math.ceilDiv(items, BATCH),
+                WRITERS,
+                batch -> writeBatch(batch * BATCH, Math.min(items, (batch + 1) * BATCH), write));
     }
 
     private void writeBatch(long from, long to, LongFunction<BatchWrite.Write> write) {
