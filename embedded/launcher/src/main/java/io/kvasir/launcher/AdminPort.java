@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -59,12 +60,13 @@ record AdminPort(URI address, SettingsFile settings, boolean logsIn) {
         }
     }
 
-    /// The sum over all label sets; empty if there is no such metric.
-    OptionalDouble metric(String metric) {
+    /// The sum over the samples that have all these labels; empty if there is none.
+    OptionalDouble metric(String metric, List<String> labels) {
         try (InputStream text = connection("/metrics", METRICS_MILLIS).getInputStream()) {
             return new String(text.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.startsWith(metric + "{") || line.startsWith(metric + " "))
+                    .filter(line -> labels.stream().allMatch(line::contains))
                     .mapToDouble(
                             line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                     .reduce(Double::sum);

@@ -230,8 +230,16 @@ public final class ServerProcess {
     /// @throws IllegalStateException if the server has no such metric
     /// @throws UncheckedIOException if the server does not respond
     public double metric(String metric) {
-        return admin().metric(metric)
+        return admin().metric(metric, List.of())
                 .orElseThrow(() -> new IllegalStateException(name + " has no metric " + metric));
+    }
+
+    /// Reads a counter that a server exports only once it has counted something; 0 until then.
+    ///
+    /// @param labels those that a sample must have, as exported: `outcome="ok"`
+    /// @throws UncheckedIOException if the server does not respond
+    public long count(String metric, List<String> labels) {
+        return Math.round(admin().metric(metric, labels).orElse(0));
     }
 
     /// The URL of a router's DynamoDB endpoint.

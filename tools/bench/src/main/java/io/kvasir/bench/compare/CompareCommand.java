@@ -58,6 +58,13 @@ public final class CompareCommand implements Callable<Integer> {
                             + " together, and report the median round. Continues after a target fails.")
     private boolean oneByOne;
 
+    @Option(
+            names = "--keep-servers",
+            description =
+                    "With --one-by-one: keep a Kvasir cluster running from one of its targets to"
+                            + " the next, which then needs a shorter warm-up.")
+    private boolean keepServers;
+
     @Mixin private TargetOptions clusters = new TargetOptions();
     @Mixin private LoadOptions load = new LoadOptions();
 
@@ -78,6 +85,9 @@ public final class CompareCommand implements Callable<Integer> {
         if (baseline != null && !targets.contains(baseline)) {
             throw new InvalidArgumentException(
                     "baseline is '" + baseline + "'; it must be one of the targets " + targets);
+        }
+        if (keepServers && !oneByOne) {
+            throw new InvalidArgumentException("--keep-servers needs --one-by-one");
         }
         Path place = directory.path("kvasir-bench");
         List<Target> chosen = chosen(place);
@@ -108,7 +118,8 @@ public final class CompareCommand implements Callable<Integer> {
     private int oneByOne(ComparisonPlan plan, List<Target> chosen, int partitions, Path place)
             throws Exception {
         var comparison =
-                new SequentialComparison(plan, partitions, load.random(), screen.err()::println);
+                new SequentialComparison(
+                        plan, partitions, keepServers, load.random(), screen.err()::println);
         show(
                 comparison.run(
                         chosen,

@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Option;
         name = "latency",
         description = {
             "Finds the highest request rate at which p99 latency stays below 10 ms.",
-            "Requests arrive at random (Poisson): 80%% strong reads and 20%% puts of 1 KB. Servers"
-                    + " have production settings, and the Java client sends idempotency tokens."
+            "Requests arrive at random (Poisson): by default 80%% strong reads and 20%% puts of 1 KB."
+                    + " Servers have production settings, and the Java client sends idempotency tokens."
         },
         mixinStandardHelpOptions = true)
 public final class LatencyCommand implements Callable<Integer> {
@@ -52,6 +53,15 @@ public final class LatencyCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Measure these requests per second, in this order, instead of searching.")
     private List<Long> rates = List.of();
+
+    @Option(
+            names = "--mixes",
+            split = ",",
+            paramLabel = "READS:PERCENT",
+            description =
+                    "Request mixes, each with its own curve: strong or eventual reads, and the"
+                            + " percentage of puts, such as eventual:2 (default: strong:20).")
+    private List<String> mixWords = List.of();
 
     @Option(
             names = "--seconds",
@@ -98,6 +108,10 @@ public final class LatencyCommand implements Callable<Integer> {
         require("warm-up", warmUp, 0, SECONDS_MAX);
         require("items", items, 4, Integer.MAX_VALUE);
         rates.forEach(rate -> require("rates", rate, 1, 1_000_000));
+        List<RequestMix> mixes =
+                mixWords.isEmpty()
+                        ? List.of(RequestMix.DEFAULT)
+                        : mixWords.stream().map(RequestMix::of).toList();
         List<Integer> partitions = clusters.partitions();
         Path place = directory.path("kvasir-latency");
         CollectorLogs logs = new CollectorLogs(place);
@@ -113,7 +127,7 @@ public final class LatencyCommand implements Callable<Integer> {
                 () -> targets.forEach(Target::checkRunning),
                 () -> {
                     Files.createDirectories(place);
-                    show(measure(servers, targets, partitions, logs));
+                    show(measure(servers, targets, partitions, mixes, logs));
                 });
         return 0;
     }
@@ -129,6 +143,7 @@ public final class LatencyCommand implements Callable<Integer> {
             TargetServers servers,
             List<Target> targets,
             List<Integer> partitions,
+            List<RequestMix> mixes,
             CollectorLogs logs)
             throws Exception {
         Dataset data = new Dataset(items, VALUE_BYTES, 1, 1);
@@ -143,21 +158,28 @@ public final class LatencyCommand implements Callable<Integer> {
                 servers.letRun(List.of(target));
                 try (var probe = new LatencyProbe(target, data, logs, screen.err()::println)) {
                     int shown = servers.partitioned().contains(target) ? count : 0;
-                    curves.add(new LatencyCurve(target.name(), shown, points(probe)));
+                    probe.warmUp(mixes, Duration.ofSeconds(warmUp));
+                    for (RequestMix mix : mixes) {
+                        Optional<RequestMix> named =
+                                mixWords.isEmpty() ? Optional.empty() : Optional.of(mix);
+                        curves.add(
+                                new LatencyCurve(target.name(), shown, named, points(probe, mix)));
+                    }
                 }
             }
         }
         return curves;
     }
 
-    private List<LatencyCurve.Point> points(LatencyProbe probe) throws Exception {
-        probe.warmUp(Duration.ofSeconds(warmUp));
+    private List<LatencyCurve.Point> points(LatencyProbe probe, RequestMix mix) throws Exception {
         Duration time = Duration.ofSeconds(seconds);
         List<LatencyCurve.Point> points = new ArrayList<>();
         for (long rate : rates) {
-            points.add(probe.measure(rate, time));
+            points.add(probe.measure(mix, rate, time));
         }
-        return rates.isEmpty() ? LatencyCurve.search(rate -> probe.measure(rate, time)) : points;
+        return rates.isEmpty()
+                ? LatencyCurve.search(rate -> probe.measure(mix, rate, time))
+                : points;
     }
 
     private void show(List<LatencyCurve> curves) throws IOException {
@@ -169,12 +191,25 @@ public final class LatencyCommand implements Callable<Integer> {
                 TextTable table = new TextTable(LatencyCurve.HEADINGS);
                 curve.points().forEach(point -> table.row(point.cells()));
                 screen.out().println(curve.series() + ": " + summary(curve));
+                curve.points().forEach(this::showShares);
                 screen.out().println(table.rendered(0));
             }
             screen.out().println("Latencies and pauses are in ms, and CPU time is per request.");
         }
         if (picture != null) {
             Files.writeString(picture, SvgChart.ofLatency(curves));
+        }
+    }
+
+    private void showShares(LatencyCurve.Point point) {
+        String shares = point.eventualReads().shares();
+        if (!shares.isEmpty()) {
+            screen.out()
+                    .println(
+                            "eventual reads by machine at "
+                                    + point.rate()
+                                    + " per second: "
+                                    + shares);
         }
     }
 

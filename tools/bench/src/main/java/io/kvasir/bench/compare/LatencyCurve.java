@@ -1,6 +1,7 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.load.Window;
+import io.kvasir.bench.servers.EventualReads;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
 import java.time.Duration;
@@ -9,11 +10,13 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The latency of one target at rising rates.
 ///
 /// @param partitions 0 if the benchmark does not partition this target
-record LatencyCurve(String target, int partitions, List<Point> points) {
+/// @param mix empty if the command names none
+record LatencyCurve(String target, int partitions, Optional<RequestMix> mix, List<Point> points) {
     /// The bound of "single-digit milliseconds".
     static final double P99_MILLIS_GOAL = 10;
 
@@ -47,7 +50,8 @@ record LatencyCurve(String target, int partitions, List<Point> points) {
             Duration serverCpu,
             Duration compilerCpu,
             Duration clientCpu,
-            DoubleSummaryStatistics pauses) {
+            DoubleSummaryStatistics pauses,
+            EventualReads eventualReads) {
 
         /// The worse of reads and writes.
         double p99Millis() {
@@ -106,7 +110,8 @@ record LatencyCurve(String target, int partitions, List<Point> points) {
                     .put("client_cpu_us_per_request", microsEach(clientCpu))
                     .put("collector_pauses", pauses.getCount())
                     .put("collector_pause_max_ms", longestPause())
-                    .put("errors", errors());
+                    .put("errors", errors())
+                    .putUnlessEmpty("eventual_reads_by_machine", eventualReads.countsIfAny());
         }
     }
 
@@ -151,15 +156,18 @@ record LatencyCurve(String target, int partitions, List<Point> points) {
                 .orElse(0);
     }
 
-    /// The target's name, with its partitions if it has several.
+    /// The target's name, with its partitions if it has several, and with its mix.
     String series() {
-        return partitions > 1 ? target + ", " + partitions + " partitions" : target;
+        return target
+                + (partitions > 1 ? ", " + partitions + " partitions" : "")
+                + mix.map(each -> ", " + each.word()).orElse("");
     }
 
     JsonObject json() {
         return Json.object()
                 .put("target", target)
                 .putIf(partitions > 0, "partitions", partitions)
+                .putIfPresent("mix", mix.map(RequestMix::word))
                 .put("highest_rate", highestRate())
                 .put("points", points.stream().map(Point::json).toList());
     }

@@ -3,6 +3,7 @@ package io.kvasir.bench.compare;
 import io.kvasir.bench.load.PoissonLoad;
 import io.kvasir.bench.process.CollectorLogs;
 import io.kvasir.bench.process.ServerCpu;
+import io.kvasir.bench.servers.EventualReads;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
@@ -17,10 +18,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// A client of one target that measures strong reads and puts at a given rate.
+/// A client of one target that measures reads and puts at a given rate.
 final class LatencyProbe implements AutoCloseable {
-    private static final double READ_SHARE = 0.8;
-
     /// A short turn, so that a cold server's backlog does not outlive it for long.
     private static final Duration WARM_UP_TURN = Duration.ofSeconds(2);
 
@@ -34,7 +33,8 @@ final class LatencyProbe implements AutoCloseable {
     private final Consumer<String> progress;
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     private final RandomGenerator random = RandomGenerator.getDefault();
-    private final OperationMix reads;
+    private final OperationMix strongReads;
+    private final OperationMix eventualReads;
     private final OperationMix writes;
 
     LatencyProbe(Target target, Dataset data, CollectorLogs logs, Consumer<String> progress)
@@ -43,20 +43,22 @@ final class LatencyProbe implements AutoCloseable {
         this.store = target.connect();
         this.logs = logs;
         this.progress = progress;
-        this.reads = new OperationMix(Workload.READ_STRONG, data, Freshness.STRONG, random);
+        this.eventualReads =
+                new OperationMix(Workload.READ_EVENTUAL, data, Freshness.EVENTUAL, random);
+        this.strongReads = new OperationMix(Workload.READ_STRONG, data, Freshness.STRONG, random);
         this.writes = new OperationMix(Workload.WRITE, data, Freshness.STRONG, random);
     }
 
     /// Loads the target until the JIT compilers of its servers and its client are nearly idle, but
-    /// no longer than `timeMax`.
-    void warmUp(Duration timeMax) throws Exception {
+    /// no longer than `timeMax`. Each request is from one of the mixes.
+    void warmUp(List<RequestMix> mixes, Duration timeMax) throws Exception {
         long end = System.nanoTime() + timeMax.toNanos();
         Duration turn = WARM_UP_TURN.compareTo(timeMax) < 0 ? WARM_UP_TURN : timeMax;
         boolean compiles = true;
         while (compiles && end - System.nanoTime() > 0) {
             Duration before = compiled();
             for (long rate : WARM_UP_RATES) {
-                load().run(rate, turn);
+                load(mixes).run(rate, turn);
             }
             Duration round = turn.multipliedBy(WARM_UP_RATES.size());
             compiles = compiled().minus(before).compareTo(round.dividedBy(10)) > 0;
@@ -68,13 +70,14 @@ final class LatencyProbe implements AutoCloseable {
                 .plus(ServerCpu.ofCompilers(List.of(ProcessHandle.current().pid())));
     }
 
-    LatencyCurve.Point measure(long rate, Duration time) throws Exception {
+    LatencyCurve.Point measure(RequestMix mix, long rate, Duration time) throws Exception {
         List<Long> pids = target.pids();
+        EventualReads before = served(mix);
         logs.takePauses(pids);
         Duration servers = ServerCpu.consumed(pids);
         Duration compilers = ServerCpu.ofCompilers(pids);
         Duration client = clientCpu();
-        PoissonLoad.Result result = load().run(rate, time);
+        PoissonLoad.Result result = load(List.of(mix)).run(rate, time);
         Duration clientUsed = clientCpu().minus(client);
         // Negative if a compiler thread has ended.
         Duration compiled = ServerCpu.ofCompilers(pids).minus(compilers);
@@ -86,7 +89,8 @@ final class LatencyProbe implements AutoCloseable {
                         ServerCpu.consumed(pids).minus(servers),
                         compiled.isNegative() ? Duration.ZERO : compiled,
                         clientUsed,
-                        logs.takePauses(pids));
+                        logs.takePauses(pids),
+                        served(mix).since(before));
         progress.accept(
                 "%s at %d per second: p99 %d ms %s"
                         .formatted(
@@ -98,12 +102,21 @@ final class LatencyProbe implements AutoCloseable {
         return point;
     }
 
-    private PoissonLoad load() {
-        return new PoissonLoad(store.eventLoop().orElse(pacer), this::next, store::start, random);
+    private EventualReads served(RequestMix mix) {
+        return mix.reads() == Freshness.EVENTUAL ? target.eventualReads() : EventualReads.NONE;
     }
 
-    private StoreOperation next() {
-        return (random.nextDouble() < READ_SHARE ? reads : writes).next(random);
+    private PoissonLoad load(List<RequestMix> mixes) {
+        return new PoissonLoad(
+                store.eventLoop().orElse(pacer),
+                () -> next(mixes.get(random.nextInt(mixes.size()))),
+                store::start,
+                random);
+    }
+
+    private StoreOperation next(RequestMix mix) {
+        OperationMix reads = mix.reads() == Freshness.STRONG ? strongReads : eventualReads;
+        return (random.nextInt(100) < mix.putPercent() ? writes : reads).next(random);
     }
 
     private static Duration clientCpu() {

@@ -8,6 +8,7 @@ import io.kvasir.bench.load.OpenLoop;
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
 import io.kvasir.bench.process.ServerCpu;
+import io.kvasir.bench.servers.EventualReads;
 import io.kvasir.bench.servers.Target;
 import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.OperationMix;
@@ -57,18 +58,20 @@ final class MeasurementRunner {
         WarmUp.Result done = warmUps.get(new Kind(target.name(), workload, concurrency));
         WarmUp.Result warmUp =
                 done == null ? warmUp(target, store, workload, concurrency, false) : done;
+        EventualReads before = target.eventualReads();
         try (Load load = start(store, workload, concurrency)) {
             Meter meter = meter(load, target.pids());
             meter.next(atMostWarmUp(store.equals(warmClient) ? SWITCHING : CONNECTING));
             Window window = meter.next(time);
             Result result =
                     Result.of(
-                            target.name(),
-                            workload,
-                            workload.callers(concurrency),
-                            window,
-                            warmUp,
-                            window.errors() == 0 ? "" : load.recording().lastError());
+                                    target.name(),
+                                    workload,
+                                    workload.callers(concurrency),
+                                    window,
+                                    warmUp,
+                                    window.errors() == 0 ? "" : load.recording().lastError())
+                            .with(target.eventualReads().since(before));
             progress.accept(Report.round(result));
             if (window.errors() > 0) {
                 progress.accept("  last error: " + result.lastError());

@@ -85,7 +85,9 @@ record Overload(
             client.createTable(quiet, KeySchema.of(KEY, KeyType.S));
             split.apply(busy);
             try (Flood flood = flood(routers, connector, busy);
-                    DynamoDbHttpStore http = dynamoDb.map(DynamoDbHttpStore::connect).orElse(null);
+                    DynamoDbHttpStore http =
+                            dynamoDb.map(one -> DynamoDbHttpStore.connect(List.of(one)))
+                                    .orElse(null);
                     OpenLoop load =
                             OpenLoop.start(
                                     http == null
@@ -108,7 +110,7 @@ record Overload(
         }
         RandomGenerator random = new SplittableRandom();
         return new HttpFlood(
-                DynamoDbHttpStore.connect(dynamoDb.get()),
+                DynamoDbHttpStore.connect(List.of(dynamoDb.get())),
                 connections,
                 IntStream.range(0, KEYS).mapToObj(key -> putJson(table, key, random)).toList());
     }

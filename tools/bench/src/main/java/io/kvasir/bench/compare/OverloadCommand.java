@@ -132,7 +132,9 @@ public final class OverloadCommand implements Callable<Integer> {
                     servers.start(Map.of("initial-partitions", "1"), routerSettings);
                     Overload overload =
                             overload(
-                                    grpc ? Optional.empty() : Optional.of(servers.dynamoDb()),
+                                    grpc
+                                            ? Optional.empty()
+                                            : Optional.of(servers.dynamoDb().getFirst()),
                                     table -> Partitions.split(servers, table, partitions));
                     show(overload.run(servers.routers(), ClientSecurity.NONE));
                 });

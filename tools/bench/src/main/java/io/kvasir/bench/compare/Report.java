@@ -54,6 +54,7 @@ final class Report {
                 .put("workload", result.workload().word())
                 .put("concurrency", result.concurrency())
                 .putAll(figures(result.total()))
+                .putUnlessEmpty("eventual_reads_by_machine", result.eventualReads().countsIfAny())
                 .putUnlessEmpty("last_error", result.lastError())
                 .put("warm_up_steady", warmUp.isSteady())
                 .put("warm_up_ops_per_s", Json.array(warmUp.perSecond(), Report::rounded))
@@ -103,13 +104,15 @@ final class Report {
     }
 
     static String round(Result result) {
+        String shares = result.eventualReads().shares();
         return String.format(
                 Locale.ROOT,
-                "%-15s %-15s %4d callers %s",
+                "%-15s %-15s %4d callers %s%s",
                 result.target(),
                 result.workload().word(),
                 result.concurrency(),
-                figures(result.workload().isTransfer(), result.total()));
+                figures(result.workload().isTransfer(), result.total()),
+                shares.isEmpty() ? "" : "  eventual reads by machine " + shares);
     }
 
     private static String figures(boolean showsCancelled, Window total) {

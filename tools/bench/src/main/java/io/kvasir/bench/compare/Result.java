@@ -2,6 +2,7 @@ package io.kvasir.bench.compare;
 
 import io.kvasir.bench.load.WarmUp;
 import io.kvasir.bench.load.Window;
+import io.kvasir.bench.servers.EventualReads;
 import io.kvasir.bench.workload.Workload;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.Optional;
 /// @param lastError the error of the last failed operation; empty if none failed
 /// @param partitions 0 if the benchmark does not partition this target
 /// @param firstMinute present only for the first load that the run puts on these servers
+/// @param eventualReads those of all rounds, with the short lead time before each
 record Result(
         String target,
         Workload workload,
@@ -23,7 +25,8 @@ record Result(
         WarmUp.Result warmUp,
         String lastError,
         int partitions,
-        Optional<FirstMinute> firstMinute) {
+        Optional<FirstMinute> firstMinute,
+        EventualReads eventualReads) {
     /// @param isColdStart whether the servers are known to have had no significant load before
     record FirstMinute(Window window, boolean isColdStart) {
         String label() {
@@ -47,7 +50,8 @@ record Result(
                 warmUp,
                 lastError,
                 0,
-                Optional.empty());
+                Optional.empty(),
+                EventualReads.NONE);
     }
 
     Result with(int partitionCount, Optional<FirstMinute> minute) {
@@ -60,7 +64,22 @@ record Result(
                 warmUp,
                 lastError,
                 partitionCount,
-                minute);
+                minute,
+                eventualReads);
+    }
+
+    Result with(EventualReads reads) {
+        return new Result(
+                target,
+                workload,
+                concurrency,
+                total,
+                rounds,
+                warmUp,
+                lastError,
+                partitions,
+                firstMinute,
+                reads);
     }
 
     /// The target's name, with its partitions if it has several.
@@ -93,7 +112,8 @@ record Result(
                 warmUp,
                 lastError,
                 partitions,
-                firstMinute);
+                firstMinute,
+                eventualReads);
     }
 
     Result plus(Result later) {
@@ -108,6 +128,7 @@ record Result(
                 warmUp,
                 later.lastError.isEmpty() ? lastError : later.lastError,
                 partitions,
-                firstMinute);
+                firstMinute,
+                eventualReads.plus(later.eventualReads));
     }
 }

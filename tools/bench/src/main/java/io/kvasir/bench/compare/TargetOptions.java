@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
 /// The options that define the Kvasir clusters of a comparison.
 public final class TargetOptions {
     static final String NAMES =
-            "kvasir-direct, kvasir-router, kvasir-dynamodb (AWS SDK), kvasir-dynamodb-http (plain"
+            "kvasir-direct, kvasir-router, kvasir-router-no-tokens,"
+                    + " kvasir-dynamodb (AWS SDK), kvasir-dynamodb-http (plain"
                     + " HTTP/1.1), kvasir-dynamodb-http2, etcd, cassandra, postgresql, mongodb,"
                     + " grpc-echo. Append @NAME to a Kvasir target to select a variant.";
 
@@ -24,9 +25,18 @@ public final class TargetOptions {
             description =
                     "An additional Kvasir cluster with other JVM options or node"
                             + " settings (\"zgc=-XX:+UseZGC item-cache=0\"), with TLS on all"
-                            + " ports (\"secure=tls\"), with TLS and a user (\"signed=users\"), or from another"
+                            + " ports (\"secure=tls\"), with TLS and a user (\"signed=users\"), on"
+                            + " machines (\"start=machines\"), or from another"
                             + " distribution (\"old=build=DIR\"); may be repeated.")
     private Map<String, String> variants = Map.of();
+
+    @Option(
+            names = "--machines",
+            description =
+                    "Make each Kvasir cluster three machines of `kvasir start`, with TLS, signed"
+                            + " requests and production settings. Clients call all three, and"
+                            + " PostgreSQL gets TLS too.")
+    private boolean machines;
 
     @Option(
             names = "--partitions",
@@ -57,7 +67,11 @@ public final class TargetOptions {
             Stream<Variant> named =
                     variants.entrySet().stream()
                             .map(variant -> Variant.of(variant.getKey(), variant.getValue()));
-            List<Variant> all = Stream.concat(Stream.of(Variant.PLAIN), named).map(common).toList();
+            List<Variant> all =
+                    Stream.concat(Stream.of(Variant.PLAIN), named)
+                            .map(variant -> machines ? variant.onMachines() : variant)
+                            .map(common)
+                            .toList();
             return new Targets(site, all).of(names);
         } catch (IllegalArgumentException e) {
             throw new InvalidArgumentException(String.valueOf(e.getMessage()));

@@ -58,7 +58,7 @@ final class VariantClusters {
         }
         if (all.stream().anyMatch(Variant::tls)) {
             throw new InvalidArgumentException(
-                    "a variant of this benchmark cannot have tls or users");
+                    "a variant of this benchmark cannot have tls or users, or be machines");
         }
         return all;
     }

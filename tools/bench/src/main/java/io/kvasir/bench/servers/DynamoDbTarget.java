@@ -6,12 +6,14 @@ import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.bench.store.Store;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
-/// Kvasir's DynamoDB endpoint on a router.
+/// Kvasir's DynamoDB endpoint on each router.
 ///
-/// @param client creates a client for the endpoint
-record DynamoDbTarget(String name, KvasirServers servers, Function<HttpEndpoint, Store> client)
+/// @param client creates a client for the endpoints
+record DynamoDbTarget(
+        String name, KvasirServers servers, Function<List<HttpEndpoint>, Store> client)
         implements Target {
     static DynamoDbTarget sdk(KvasirServers servers) {
         return new DynamoDbTarget(
@@ -28,6 +30,11 @@ record DynamoDbTarget(String name, KvasirServers servers, Function<HttpEndpoint,
                 servers.variant().of("kvasir-dynamodb-http2"),
                 servers,
                 DynamoDbHttpStore::connectHttp2);
+    }
+
+    @Override
+    public Optional<KvasirServers> cluster() {
+        return Optional.of(servers);
     }
 
     @Override
@@ -57,7 +64,8 @@ record DynamoDbTarget(String name, KvasirServers servers, Function<HttpEndpoint,
 
     @Override
     public boolean split(int partitions) throws InterruptedException {
-        Partitions.split(servers, DynamoDbStore.ITEMS, partitions);
+        Partitions.splitAll(
+                servers, table -> DynamoDbStore.SPLIT_TABLES.contains(table) ? partitions : 1);
         return true;
     }
 

@@ -5,6 +5,7 @@ import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.transport.Credentials;
 import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
@@ -21,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of three control planes, three nodes and a router, shared by the Kvasir targets.
+/// A cluster that the Kvasir targets share: three control planes, three nodes and a router, or
+/// three machines of `kvasir start`, each of which has all these roles.
 public final class KvasirServers {
     private static final int SERVERS = 3;
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
@@ -36,8 +39,14 @@ public final class KvasirServers {
     private final Variant variant;
     private volatile @Nullable LocalCluster cluster;
 
-    /// Shared by the router and direct clients; null without TLS.
-    private @Nullable IssuedCertificate routerFiles;
+    /// The issuer of the servers' certificates; empty without TLS.
+    private Optional<Path> authority = Optional.empty();
+
+    /// Shared by the router and direct clients of separate servers with TLS.
+    private Optional<IssuedCertificate> routerFiles = Optional.empty();
+
+    /// Empty if the routers have no users.
+    private Optional<Credentials> user = Optional.empty();
 
     public KvasirServers(Path directory, LoopbackPorts ports, Variant variant) {
         this.directory = directory;
@@ -60,7 +69,11 @@ public final class KvasirServers {
 
     public void start(Map<String, String> controlSettings, Map<String, String> routerSettings) {
         if (cluster == null) {
-            cluster = LocalCluster.create(directory, LocalLayout.of(SERVERS, SERVERS, 1), ports);
+            cluster =
+                    variant.machines()
+                            ? Machines.create(directory, SERVERS, ports)
+                            : LocalCluster.create(
+                                    directory, LocalLayout.of(SERVERS, SERVERS, 1), ports);
             for (ServerProcess control : cluster.servers(Role.CONTROL_PLANE)) {
                 // Otherwise all partitions would split under the benchmark's load.
                 control.change("automatic-split", "false");
@@ -68,28 +81,37 @@ public final class KvasirServers {
             }
             cluster.servers().forEach(variant::configure);
             cluster.servers(Role.ROUTER).forEach(router -> routerSettings.forEach(router::change));
-            if (variant.tls()) {
-                requireTls();
+            if (variant.machines()) {
+                Machines.Access access = new Machines(cluster).start();
+                authority = Optional.of(access.authority());
+                user = Optional.of(access.user());
+            } else {
+                startSeparateServers();
             }
-            if (variant.users()) {
-                requireUser();
-            }
-            cluster.startAll();
-            cluster.awaitReady(READY_TIMEOUT);
         }
     }
 
+    private void startSeparateServers() {
+        if (variant.tls()) {
+            requireTls();
+        }
+        if (variant.users()) {
+            requireUser();
+        }
+        running().startAll();
+        running().awaitReady(READY_TIMEOUT);
+    }
+
     private void requireTls() {
-        CertificateAuthority authority = CertificateAuthority.create(directory.resolve("tls"));
-        IssuedCertificate member =
-                authority.issue("member", "member", CertificateAuthority.LOOPBACK);
-        IssuedCertificate router =
-                authority.issue("router", "router", CertificateAuthority.LOOPBACK);
+        CertificateAuthority issuer = CertificateAuthority.create(directory.resolve("tls"));
+        IssuedCertificate member = issuer.issue("member", "member", CertificateAuthority.LOOPBACK);
+        IssuedCertificate router = issuer.issue("router", "router", CertificateAuthority.LOOPBACK);
         for (ServerProcess server : running().servers()) {
             IssuedCertificate own = server.role() == Role.ROUTER ? router : member;
             server.requireTls(own.certificate(), own.key(), own.authority());
         }
-        routerFiles = router;
+        routerFiles = Optional.of(router);
+        authority = Optional.of(router.authority());
     }
 
     private void requireUser() {
@@ -102,6 +124,7 @@ public final class KvasirServers {
         try {
             Path users = Files.writeString(directory.resolve("users.json"), content);
             running().servers(Role.ROUTER).forEach(router -> router.change("users", users));
+            user = Optional.of(HttpEndpoint.KEY);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -133,7 +156,14 @@ public final class KvasirServers {
                     .flatMap(server -> server.pid().stream())
                     .forEach(pids::add);
         }
-        return pids;
+        // A machine has every role, but its CPU time must count once.
+        return pids.stream().distinct().toList();
+    }
+
+    EventualReads eventualReads() {
+        return variant.machines()
+                ? EventualReads.servedBy(running().servers())
+                : EventualReads.NONE;
     }
 
     /// Returns a client builder without TLS.
@@ -145,25 +175,30 @@ public final class KvasirServers {
 
     /// Like [#client], with TLS and credentials if these servers require them.
     KvasirClient.Builder clientFor(List<String> endpoints) {
-        IssuedCertificate files = routerFiles;
-        KvasirClient.Builder client =
-                variant.users() && endpoints.equals(routers())
-                        ? client(endpoints)
-                                .credentials(
-                                        HttpEndpoint.KEY.accessKeyId(), HttpEndpoint.KEY.secret())
-                        : client(endpoints);
-        return files == null
-                ? client
-                : client.tls(files.authority()).certificate(files.certificate(), files.key());
+        KvasirClient.Builder client = client(endpoints);
+        if (user.isPresent() && endpoints.equals(routers())) {
+            client = client.credentials(user.get().accessKeyId(), user.get().secret());
+        }
+        if (authority.isPresent()) {
+            client = client.tls(authority.get());
+        }
+        if (routerFiles.isPresent()) {
+            client = client.certificate(routerFiles.get().certificate(), routerFiles.get().key());
+        }
+        return client;
     }
 
-    public HttpEndpoint dynamoDb() {
-        String address = running().servers(Role.ROUTER).getFirst().dynamoDb().getAuthority();
-        if (routerFiles == null) {
-            return new HttpEndpoint(address, Optional.empty());
-        }
-        try (TlsMaterial material = TlsMaterial.load(TlsFiles.trusting(routerFiles.authority()))) {
-            return new HttpEndpoint(address, Optional.of(material.trustManager()));
+    /// The endpoint of each router.
+    public List<HttpEndpoint> dynamoDb() {
+        Optional<TrustManager> trust = authority.map(KvasirServers::trusting);
+        return running().servers(Role.ROUTER).stream()
+                .map(router -> new HttpEndpoint(router.dynamoDb().getAuthority(), trust, user))
+                .toList();
+    }
+
+    private static TrustManager trusting(Path authority) {
+        try (TlsMaterial material = TlsMaterial.load(TlsFiles.trusting(authority))) {
+            return material.trustManager();
         }
     }
 

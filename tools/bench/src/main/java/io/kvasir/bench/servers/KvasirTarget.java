@@ -2,19 +2,33 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
-import io.kvasir.client.KvasirClient;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
+import java.util.Optional;
 
 /// Kvasir's native protocol, either through a router or with client-side routing.
 record KvasirTarget(String name, KvasirServers servers, boolean direct, boolean tokens)
         implements Target {
     static KvasirTarget direct(KvasirServers servers, boolean tokens) {
+        if (servers.variant().machines()) {
+            throw new IllegalArgumentException(
+                    "kvasir-direct needs separate servers; with machines, choose other --targets, such as kvasir-router");
+        }
         return new KvasirTarget(servers.variant().of("kvasir-direct"), servers, true, tokens);
     }
 
     static KvasirTarget router(KvasirServers servers, boolean tokens) {
         return new KvasirTarget(servers.variant().of("kvasir-router"), servers, false, tokens);
+    }
+
+    static KvasirTarget routerWithoutTokens(KvasirServers servers) {
+        return new KvasirTarget(
+                servers.variant().of("kvasir-router-no-tokens"), servers, false, false);
+    }
+
+    @Override
+    public Optional<KvasirServers> cluster() {
+        return Optional.of(servers);
     }
 
     @Override
@@ -54,14 +68,7 @@ record KvasirTarget(String name, KvasirServers servers, boolean direct, boolean 
 
     @Override
     public boolean split(int partitions) throws InterruptedException {
-        try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
-            for (var table : client.describeCluster().getTablesList()) {
-                int wanted = KvasirStore.partitions(table.getName(), partitions);
-                if (wanted > 1) {
-                    Partitions.split(servers, table.getName(), wanted);
-                }
-            }
-        }
+        Partitions.splitAll(servers, table -> KvasirStore.partitions(table, partitions));
         return true;
     }
 

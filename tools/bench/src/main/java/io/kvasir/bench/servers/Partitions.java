@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 
 /// The partitions that hold one table.
 public final class Partitions {
@@ -39,6 +40,21 @@ public final class Partitions {
             throws InterruptedException {
         try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
             new Partitions(client, table).split(wanted);
+        }
+    }
+
+    /// Splits all tables in the same way.
+    ///
+    /// @param wanted the number of partitions for a table's name
+    static void splitAll(KvasirServers servers, ToIntFunction<String> wanted)
+            throws InterruptedException {
+        try (KvasirClient client = servers.clientFor(servers.routers()).build()) {
+            for (var table : client.describeCluster().getTablesList()) {
+                int count = wanted.applyAsInt(table.getName());
+                if (count > 1) {
+                    new Partitions(client, table.getName()).split(count);
+                }
+            }
         }
     }
 

@@ -4,9 +4,13 @@ import io.kvasir.bench.process.ChildProcess;
 import io.kvasir.bench.process.Executables;
 import io.kvasir.bench.store.PostgresStore;
 import io.kvasir.bench.store.Store;
+import io.kvasir.certificates.CertificateAuthority;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /// PostgreSQL from Debian's package, with a primary and two standbys. A commit is acknowledged when
-/// the primary and either standby have synced it to disk.
+/// the primary and either standby have synced it to disk. With TLS, the servers accept no other
+/// connections, from clients or from each other.
 final class PostgresTarget implements Target {
     private static final String HOST = "127.0.0.1";
     private static final String PACKAGE = "postgresql";
@@ -25,13 +30,15 @@ final class PostgresTarget implements Target {
     private static final long POLL_MILLIS = 50;
     private static final int CONNECTIONS_MAX = 1200;
 
-    private final Site site;
+    private final boolean tls;
+    private final Path home;
     private final int primaryPort;
     private final List<Integer> standbyPorts;
     private final List<ChildProcess> servers = new CopyOnWriteArrayList<>();
 
-    PostgresTarget(Site site) {
-        this.site = site;
+    PostgresTarget(Site site, boolean tls) {
+        this.tls = tls;
+        this.home = site.directory().resolve("postgresql");
         this.primaryPort = site.ports().next();
         this.standbyPorts = List.of(site.ports().next(), site.ports().next());
     }
@@ -43,27 +50,49 @@ final class PostgresTarget implements Target {
 
     @Override
     public void start() throws Exception {
-        Path home = site.directory().resolve(name());
         Files.createDirectories(home);
+        if (tls) {
+            CertificateAuthority.create(home)
+                    .issue("server", "server", CertificateAuthority.LOOPBACK);
+        }
         if (isRoot()) {
             run("chown", home, List.of("chown", "-R", "postgres", home.toString()));
-            allowPassage(home);
+            allowPassage();
         }
         Path primary = home.resolve("primary");
         run(
                 "initdb",
                 home,
                 command("initdb", "-D", primary.toString(), "-A", "trust", "-U", "postgres"));
-        servers.add(server("postgres-primary", home, primary, primaryPort, "ANY 1 (*)"));
+        if (tls) {
+            requireTls(primary);
+        }
+        servers.add(server("postgres-primary", primary, primaryPort, "ANY 1 (*)"));
         awaitConnection(primaryPort);
         for (int i = 0; i < standbyPorts.size(); i++) {
-            startStandby(home, "standby" + (i + 1), standbyPorts.get(i));
+            startStandby("standby" + (i + 1), standbyPorts.get(i));
         }
         Readiness.await(this, READY_TIMEOUT, this::checkRunning);
     }
 
+    /// The standbys copy these files with the rest of the primary's directory.
+    private void requireTls(Path data) throws IOException {
+        Files.writeString(
+                data.resolve("postgresql.conf"),
+                "ssl = on\nssl_cert_file = '../server.crt'\nssl_key_file = '../server.key'\n",
+                StandardOpenOption.APPEND);
+        Files.writeString(
+                data.resolve("pg_hba.conf"),
+                "hostssl all all samehost trust\nhostssl replication all samehost trust\n");
+    }
+
+    /// With TLS, a standby looks for a client certificate in `HOME`, and fails if it may not look.
+    private Map<String, String> environment() {
+        return Map.of("HOME", home.toString());
+    }
+
     /// The slot keeps the log for a standby that falls behind, which would otherwise drop out.
-    private void startStandby(Path home, String name, int port) throws InterruptedException {
+    private void startStandby(String name, int port) throws InterruptedException {
         Path standby = home.resolve(name);
         run(
                 "pg_basebackup",
@@ -84,7 +113,7 @@ final class PostgresTarget implements Target {
                         "--slot=" + name,
                         "-d",
                         "application_name=" + name));
-        servers.add(server("postgres-" + name, home, standby, port, ""));
+        servers.add(server("postgres-" + name, standby, port, ""));
         awaitConnection(port);
     }
 
@@ -93,7 +122,7 @@ final class PostgresTarget implements Target {
         servers.forEach(ChildProcess::checkRunning);
     }
 
-    private ChildProcess server(String name, Path home, Path data, int port, String standbys) {
+    private ChildProcess server(String name, Path data, int port, String standbys) {
         return ChildProcess.start(
                 name,
                 home.resolve(name + "-run"),
@@ -125,7 +154,7 @@ final class PostgresTarget implements Target {
                         "random_page_cost=1",
                         "-c",
                         "hot_standby=on"),
-                Map.of());
+                environment());
     }
 
     private static List<String> command(String program, String... arguments) {
@@ -157,15 +186,15 @@ final class PostgresTarget implements Target {
     }
 
     /// Makes the parent directories traversable; they were created for root only.
-    private static void allowPassage(Path home) {
+    private void allowPassage() {
         Path parent = home.getParent();
         if (parent != null) {
             run("chmod", parent, List.of("chmod", "a+rx", parent.toString()));
         }
     }
 
-    private static void run(String name, Path directory, List<String> command) {
-        ChildProcess.start(name, directory, command, Map.of()).awaitSuccess(SETUP_TIMEOUT);
+    private void run(String name, Path directory, List<String> command) {
+        ChildProcess.start(name, directory, command, environment()).awaitSuccess(SETUP_TIMEOUT);
     }
 
     private void awaitConnection(int port) throws InterruptedException {
@@ -183,12 +212,21 @@ final class PostgresTarget implements Target {
         }
     }
 
-    private static String url(int port) {
+    String primaryUrl() {
+        return url(primaryPort);
+    }
+
+    private String url(int port) {
         return "jdbc:postgresql://"
                 + HOST
                 + ":"
                 + port
-                + "/postgres?user=postgres&prepareThreshold=1&binaryTransfer=true";
+                + "/postgres?user=postgres&prepareThreshold=1&binaryTransfer=true"
+                + (tls
+                        ? "&sslmode=verify-full&sslrootcert="
+                                + URLEncoder.encode(
+                                        home.resolve("ca.crt").toString(), StandardCharsets.UTF_8)
+                        : "");
     }
 
     @Override
@@ -200,7 +238,7 @@ final class PostgresTarget implements Target {
     public Store connect() {
         return PostgresStore.connect(
                 Stream.concat(Stream.of(primaryPort), standbyPorts.stream())
-                        .map(PostgresTarget::url)
+                        .map(this::url)
                         .toList());
     }
 

@@ -2,6 +2,7 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.Store;
 import java.util.List;
+import java.util.Optional;
 
 /// A store with its servers on this machine.
 public interface Target {
@@ -27,6 +28,16 @@ public interface Target {
 
     /// Creates a new client.
     Store connect() throws Exception;
+
+    /// The Kvasir cluster that the benchmark starts for this target, if any.
+    default Optional<KvasirServers> cluster() {
+        return Optional.empty();
+    }
+
+    /// The reads that each machine has served so far; none unless the servers are machines.
+    default EventualReads eventualReads() {
+        return cluster().map(KvasirServers::eventualReads).orElse(EventualReads.NONE);
+    }
 
     /// Whether this target shares its data with another target of the run.
     default boolean sharesDataWith(Target other) {

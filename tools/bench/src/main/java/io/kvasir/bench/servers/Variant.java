@@ -22,6 +22,7 @@ import java.util.SequencedMap;
 /// @param tls whether all its ports require TLS
 /// @param users whether its router authenticates and authorizes requests
 /// @param production whether it omits the memory and CPU savings of a local cluster
+/// @param machines whether its servers are three machines of `kvasir start`
 public record Variant(
         String name,
         List<String> javaOptions,
@@ -29,9 +30,18 @@ public record Variant(
         Build build,
         boolean tls,
         boolean users,
-        boolean production) {
+        boolean production,
+        boolean machines) {
     public static final Variant PLAIN =
-            new Variant("", List.of(), new LinkedHashMap<>(), Build.present(), false, false, false);
+            new Variant(
+                    "",
+                    List.of(),
+                    new LinkedHashMap<>(),
+                    Build.present(),
+                    false,
+                    false,
+                    false,
+                    false);
 
     private static final String BUILD = "build";
     private static final String ROUTER = "router.";
@@ -46,8 +56,8 @@ public record Variant(
     }
 
     /// @param changes space-separated JVM options (starting with `-`), node settings
-    ///   (`name=value`), `tls`, `users` (which implies `tls`), and `build=` with the directory of
-    ///   another distribution
+    ///   (`name=value`), `tls`, `users` (which implies `tls`), `machines`, and `build=` with the
+    ///   directory of another distribution
     /// @throws IllegalArgumentException if a change is none of these
     public static Variant of(String name, String changes) {
         List<String> options = new ArrayList<>();
@@ -55,6 +65,7 @@ public record Variant(
         Build build = Build.present();
         boolean tls = false;
         boolean users = false;
+        boolean machines = false;
         for (String change : changes.strip().split("\\s+", -1)) {
             int equals = change.indexOf('=');
             if (change.startsWith("-")) {
@@ -63,6 +74,8 @@ public record Variant(
                 tls = true;
             } else if (change.equals("users")) {
                 users = true;
+            } else if (change.equals("machines")) {
+                machines = true;
             } else if (change.startsWith(BUILD + "=")) {
                 build = Build.in(Path.of(change.substring(equals + 1)));
             } else if (equals > 0) {
@@ -74,20 +87,27 @@ public record Variant(
                                 + " has '"
                                 + change
                                 + "'; expected a JVM option starting with -, a node setting as"
-                                + " name=value, tls, users, or build=DIR");
+                                + " name=value, tls, users, machines, or build=DIR");
             }
         }
-        return new Variant(name, options, settings, build, tls || users, users, false);
+        Variant separate =
+                new Variant(name, options, settings, build, tls || users, users, false, false);
+        return machines ? separate.onMachines() : separate;
+    }
+
+    /// Machines always have TLS, users and production settings.
+    public Variant onMachines() {
+        return new Variant(name, javaOptions, nodeSettings, build, true, true, true, true);
     }
 
     public Variant inProduction() {
-        return new Variant(name, javaOptions, nodeSettings, build, tls, users, true);
+        return new Variant(name, javaOptions, nodeSettings, build, tls, users, true, machines);
     }
 
     public Variant withJavaOption(String option) {
         List<String> options = new ArrayList<>(javaOptions);
         options.add(option);
-        return new Variant(name, options, nodeSettings, build, tls, users, production);
+        return new Variant(name, options, nodeSettings, build, tls, users, production, machines);
     }
 
     /// Gives a server its settings, JVM options and build, but neither TLS nor users.
@@ -99,6 +119,9 @@ public record Variant(
         }
         if (role != Role.CONTROL_PLANE) {
             settingsOf(role).forEach(server::change);
+        }
+        if (server.isMachine()) {
+            settingsOf(Role.ROUTER).forEach(server::change);
         }
         server.launchWith(server.launch().withJavaOptions(javaOptionsOf(role)).withBuild(build));
     }

@@ -1,45 +1,55 @@
 package io.kvasir.bench.store;
 
+import io.kvasir.bench.application.Applications;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.model.Bytes;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/// A plain HTTP client for a DynamoDB endpoint. It sends the requests of [DynamoDbStore], but built
-/// as text and unsigned, so it uses a fraction of the SDK's CPU time. The endpoint must not verify
-/// signatures.
+/// A plain HTTP client for DynamoDB endpoints, which it calls in turn. It sends the requests of
+/// [DynamoDbStore], but uses a fraction of the SDK's CPU time.
 public final class DynamoDbHttpStore implements Store {
-    private static final String TARGET_PREFIX = "DynamoDB_20120810.";
-    private static final String UNSIGNED =
-            "AWS4-HMAC-SHA256 Credential=bench/20260101/us-east-1/dynamodb/aws4_request,"
-                    + " SignedHeaders=host, Signature=none";
-
     private final DynamoDbStore sdk;
-    private final HttpPosts posts;
+    private final EventLoop loop = HttpPosts.newLoop();
+    private final RoundRobin<HttpPosts> posts;
+    private final Applications applications;
 
-    private DynamoDbHttpStore(DynamoDbStore sdk, HttpPosts posts) {
-        this.sdk = sdk;
-        this.posts = posts;
+    private DynamoDbHttpStore(
+            List<HttpEndpoint> endpoints, BiFunction<HttpEndpoint, EventLoop, HttpPosts> protocol) {
+        this.sdk = DynamoDbStore.connect(endpoints.subList(0, 1));
+        this.posts =
+                new RoundRobin<>(
+                        endpoints.stream().map(each -> protocol.apply(each, loop)).toList());
+        var client =
+                new PlainDynamoDbClient((operation, body) -> posts.next().post(operation, body));
+        this.applications = new Applications(new DynamoDbApplications(sdk, () -> client));
     }
 
-    public static DynamoDbHttpStore connect(HttpEndpoint endpoint) {
-        return new DynamoDbHttpStore(DynamoDbStore.connect(endpoint), new Http1Posts(endpoint));
+    public static DynamoDbHttpStore connect(List<HttpEndpoint> endpoints) {
+        return new DynamoDbHttpStore(endpoints, Http1Posts::new);
     }
 
-    /// Connects with one HTTP/2 connection for all callers.
-    public static DynamoDbHttpStore connectHttp2(HttpEndpoint endpoint) {
-        return new DynamoDbHttpStore(DynamoDbStore.connect(endpoint), new Http2Posts(endpoint));
+    /// Connects with one HTTP/2 connection to each endpoint, for all callers.
+    public static DynamoDbHttpStore connectHttp2(List<HttpEndpoint> endpoints) {
+        return new DynamoDbHttpStore(endpoints, Http2Posts::new);
+    }
+
+    @Override
+    public Optional<Applications> applications() {
+        return Optional.of(applications);
     }
 
     @Override
@@ -53,7 +63,11 @@ public final class DynamoDbHttpStore implements Store {
     }
 
     @Override
-    public void perform(StoreOperation operation) throws IOException, InterruptedException {
+    public void perform(StoreOperation operation) throws Exception {
+        if (operation instanceof StoreOperation.UserAction action) {
+            applications.perform(action);
+            return;
+        }
         try {
             start(operation).get();
         } catch (ExecutionException e) {
@@ -63,7 +77,7 @@ public final class DynamoDbHttpStore implements Store {
 
     @Override
     public Optional<ScheduledExecutorService> eventLoop() {
-        return Optional.of(posts.loop);
+        return Optional.of(loop);
     }
 
     @Override
@@ -110,10 +124,8 @@ public final class DynamoDbHttpStore implements Store {
                                             Keys.text(collection),
                                             count));
             case StoreOperation.Count(long counter) -> count("counter-" + counter);
-            case StoreOperation.Featured _,
-                    StoreOperation.Transfer _,
-                    StoreOperation.Shaped _,
-                    StoreOperation.UserAction _ ->
+            case StoreOperation.UserAction _ -> Store.super.start(operation);
+            case StoreOperation.Featured _, StoreOperation.Transfer _, StoreOperation.Shaped _ ->
                     throw new IllegalArgumentException("" + operation);
             case StoreOperation.PutAll(List<Long> keys, Bytes value) -> putAll(keys, value);
         };
@@ -177,17 +189,8 @@ public final class DynamoDbHttpStore implements Store {
 
     /// @return completes with the status and body of an error response; empty on success
     public CompletableFuture<String> post(String operation, byte[] body) {
-        Map<String, String> headers =
-                Map.of(
-                        "x-amz-target",
-                        TARGET_PREFIX + operation,
-                        "x-amz-date",
-                        "20260101T000000Z",
-                        "authorization",
-                        UNSIGNED,
-                        "content-type",
-                        "application/x-amz-json-1.0");
-        return posts.post(headers, body)
+        return posts.next()
+                .post(operation, body)
                 .thenApply(reply ->
                         reply.status() == 200
                                 ? ""
@@ -199,6 +202,6 @@ public final class DynamoDbHttpStore implements Store {
     @Override
     public void close() {
         sdk.close();
-        posts.close();
+        loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -3,6 +3,7 @@ package io.kvasir.bench.store;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -24,8 +25,8 @@ final class Http1Posts extends HttpPosts {
 
     private final Map<Channel, CompletableFuture<Reply>> busy = new HashMap<>();
 
-    Http1Posts(HttpEndpoint endpoint) {
-        super(endpoint);
+    Http1Posts(HttpEndpoint endpoint, EventLoop loop) {
+        super(endpoint, loop);
     }
 
     @Override

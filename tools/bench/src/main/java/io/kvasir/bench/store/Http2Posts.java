@@ -3,6 +3,7 @@ package io.kvasir.bench.store;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -27,8 +28,8 @@ final class Http2Posts extends HttpPosts {
     private int streams;
     private boolean flushes;
 
-    Http2Posts(HttpEndpoint endpoint) {
-        super(endpoint);
+    Http2Posts(HttpEndpoint endpoint, EventLoop loop) {
+        super(endpoint, loop);
         connection = connect("h2", this::speak).syncUninterruptibly().channel();
     }
 

@@ -11,7 +11,9 @@ import javax.net.ssl.TrustManager;
 ///
 /// @param address `host:port`
 /// @param trust the verifier of its certificate; empty for plain text
-public record HttpEndpoint(String address, Optional<TrustManager> trust) {
+/// @param user the key that signs requests; empty if the endpoint does not verify signatures
+public record HttpEndpoint(
+        String address, Optional<TrustManager> trust, Optional<Credentials> user) {
     /// The access key with which benchmarks call their own temporary clusters.
     public static final Credentials KEY = new Credentials("bench", "bench-secret-key");
 

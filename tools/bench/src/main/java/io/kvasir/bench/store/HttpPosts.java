@@ -25,27 +25,21 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.URI;
-import java.util.Map;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/// A thread-safe client that sends POST requests to one server, from one event loop.
-abstract sealed class HttpPosts implements AutoCloseable permits Http1Posts, Http2Posts {
+/// A thread-safe client that sends DynamoDB requests to one server, from one event loop.
+abstract sealed class HttpPosts permits Http1Posts, Http2Posts {
     static final int REPLY_BYTES_MAX = 16 * 1024 * 1024;
     static final int TIMEOUT_SECONDS = 30;
 
     final URI url;
-    final EventLoop loop =
-            new MultiThreadIoEventLoopGroup(
-                            1,
-                            Epoll.isAvailable()
-                                    ? EpollIoHandler.newFactory()
-                                    : NioIoHandler.newFactory())
-                    .next();
+    private final EventLoop loop;
+    private final RequestSigner signer;
     private final HttpEndpoint endpoint;
 
     /// @param status 200 on success
@@ -57,16 +51,28 @@ abstract sealed class HttpPosts implements AutoCloseable permits Http1Posts, Htt
         }
     }
 
-    HttpPosts(HttpEndpoint endpoint) {
+    /// @param loop closes the connections when it shuts down
+    HttpPosts(HttpEndpoint endpoint, EventLoop loop) {
+        this.loop = loop;
+        this.signer = new RequestSigner(endpoint);
         this.endpoint = endpoint;
         this.url = endpoint.url();
     }
 
-    final CompletableFuture<Reply> post(Map<String, String> headers, byte[] body) {
+    static EventLoop newLoop() {
+        return new MultiThreadIoEventLoopGroup(
+                        1,
+                        Epoll.isAvailable()
+                                ? EpollIoHandler.newFactory()
+                                : NioIoHandler.newFactory())
+                .next();
+    }
+
+    final CompletableFuture<Reply> post(String operation, byte[] body) {
         FullHttpRequest request =
                 new DefaultFullHttpRequest(
                         HttpVersion.HTTP_1_1, HttpMethod.POST, "/", Unpooled.wrappedBuffer(body));
-        headers.forEach(request.headers()::set);
+        signer.headers(operation, body, Instant.now()).forEach(request.headers()::set);
         request.headers()
                 .set(HttpHeaderNames.HOST, url.getAuthority())
                 .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
@@ -114,11 +120,5 @@ abstract sealed class HttpPosts implements AutoCloseable permits Http1Posts, Htt
                 "the server closed the connection, or it timed out after "
                         + TIMEOUT_SECONDS
                         + " s without a reply");
-    }
-
-    /// Closes all connections.
-    @Override
-    public final void close() {
-        loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -112,6 +112,58 @@ class CompareCommandIT {
     }
 
     @Test
+    void runsApplicationsOnMachinesThroughEveryApiWithOneStart() throws IOException {
+        List<String> targets =
+                List.of(
+                        "kvasir-router-no-tokens",
+                        "kvasir-router",
+                        "kvasir-dynamodb",
+                        "kvasir-dynamodb-http");
+
+        int status =
+                command.run(
+                        "bench",
+                        "compare",
+                        "--machines",
+                        "--one-by-one",
+                        "--keep-servers",
+                        "--targets=" + String.join(",", targets),
+                        "--workload=session,cart,feed,order",
+                        "--concurrency=2",
+                        "--seconds=0.5",
+                        "--rounds=1",
+                        "--warm-up=0",
+                        "--items=20",
+                        "--collections=2",
+                        "--dir=" + directory,
+                        "--json");
+
+        assertThat(status).as(command.errors()).isZero();
+        assertThat(command.results())
+                .hasSize(4 * targets.size())
+                .allSatisfy(result ->
+                        assertThat(result)
+                                .containsEntry("errors", "0")
+                                .doesNotContainEntry("operations", "0")
+                                .doesNotContainEntry("server_cpu_s", "0.0"));
+        // The index query of `order` is an eventual read.
+        assertThat(command.output())
+                .containsPattern("\"eventual_reads_by_machine\":\\[\\d+,\\d+,\\d+]");
+        // Medians are printed when a cluster stops.
+        assertThat(command.errors().indexOf("median of"))
+                .isGreaterThan(command.errors().lastIndexOf("is ready"));
+        assertThat(directory.resolve("kvasir-bench")).doesNotExist();
+    }
+
+    @Test
+    void rejectsDirectClientOfMachinesAndKeptServersInTurns() {
+        assertThat(command.run("bench", "compare", "--machines", "--targets=kvasir-direct"))
+                .isEqualTo(2);
+        assertThat(command.run("bench", "compare", "--keep-servers")).isEqualTo(2);
+        assertThat(command.errors()).contains("needs separate servers", "needs --one-by-one");
+    }
+
+    @Test
     void rejectsUnknownTargetAndListsValidOnes() {
         assertThat(command.run("bench", "compare", "--targets=oracle")).isEqualTo(2);
         assertThat(command.errors()).contains("oracle").contains("etcd");

@@ -280,6 +280,7 @@ class ComparisonIT {
                 new SequentialComparison(
                         plan(2),
                         1,
+                        false,
                         new SplittableRandom(7),
                         line -> {
                             if (line.matches("dying +transact-4 .*")) {

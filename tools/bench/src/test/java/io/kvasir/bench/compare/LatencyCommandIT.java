@@ -41,6 +41,36 @@ class LatencyCommandIT {
     }
 
     @Test
+    @Tag("soak")
+    void measuresEachMixOnMachines() throws IOException {
+        int status =
+                command.run(
+                        "bench",
+                        "latency",
+                        "--machines",
+                        "--targets=kvasir-dynamodb-http",
+                        "--mixes=eventual:2,strong:0",
+                        "--rates=50",
+                        "--seconds=1",
+                        "--warm-up=0",
+                        "--items=100",
+                        "--dir=" + directory,
+                        "--json");
+
+        assertThat(status).as(command.errors()).isZero();
+        assertThat(command.results())
+                .map(result -> result.get("mix"))
+                .containsExactly("eventual:2", "strong:0");
+        assertThat(command.output()).containsOnlyOnce("eventual_reads_by_machine");
+    }
+
+    @Test
+    void rejectsMalformedMix() {
+        assertThat(command.run("bench", "latency", "--mixes=eventual:101")).isEqualTo(2);
+        assertThat(command.errors()).contains("mix is 'eventual:101'");
+    }
+
+    @Test
     void rejectsOptionOutOfRange() {
         assertThat(command.run("bench", "latency", "--rates=500,0")).isEqualTo(2);
         assertThat(command.errors()).contains("rates is 0");

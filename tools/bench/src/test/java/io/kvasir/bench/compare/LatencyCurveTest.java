@@ -3,8 +3,10 @@ package io.kvasir.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.bench.load.Window;
+import io.kvasir.bench.servers.EventualReads;
 import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
+import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,7 @@ final class LatencyCurveTest {
         return new LatencyCurve(
                 "store",
                 1,
+                Optional.empty(),
                 LatencyCurve.search(rate ->
                         new LatencyCurve.Point(
                                 rate,
@@ -46,7 +49,8 @@ final class LatencyCurveTest {
                                 Duration.ZERO,
                                 Duration.ZERO,
                                 Duration.ZERO,
-                                new DoubleSummaryStatistics())));
+                                new DoubleSummaryStatistics(),
+                                EventualReads.NONE)));
     }
 
     private static Window window(long millis, long errors) {
