@@ -44,7 +44,11 @@ public final class AttributeFinder {
     /// @param item an encoded kvasir.v1.Item
     /// @throws InvalidArgumentException if the item is malformed
     public static @Nullable AttributeValue find(Bytes item, String name) {
-        return last(item, Bytes.utf8(name), in -> Optional.of(in.value())).orElse(null);
+        return find(item, Bytes.utf8(name));
+    }
+
+    static @Nullable AttributeValue find(Bytes item, Bytes name) {
+        return last(item, name, in -> Optional.of(in.value())).orElse(null);
     }
 
     /// Decodes a result of [#value].
@@ -66,13 +70,8 @@ public final class AttributeFinder {
         return ItemReader.read(
                 item,
                 in -> {
-                    Optional<T> found = Optional.empty();
-                    while (in.next()) {
-                        if (in.isNamed(name)) {
-                            found = decode.over(in);
-                        }
-                    }
-                    return found;
+                    ItemReader found = in.find(name);
+                    return found == null ? Optional.empty() : decode.over(found);
                 });
     }
 }

@@ -121,6 +121,41 @@ public final class ItemReader {
         return true;
     }
 
+    /// Returns an independent cursor at the same position.
+    ItemReader copy() {
+        ItemReader copy = new ItemReader(bytes, elementEnd, limit, container, level);
+        copy.elementStart = elementStart;
+        copy.nameStart = nameStart;
+        copy.nameEnd = nameEnd;
+        copy.valueStart = valueStart;
+        copy.start = start;
+        copy.end = end;
+        copy.type = type;
+        return copy;
+    }
+
+    /// Returns a cursor at the remaining entry of this name, or null. This cursor does not move.
+    ///
+    /// @param name in UTF-8
+    @Nullable ItemReader find(Bytes name) throws InvalidProtocolBufferException {
+        ItemReader found = null;
+        for (ItemReader rest = copy(); rest.next(); ) {
+            if (rest.isNamed(name)) {
+                found = rest.copy();
+            }
+        }
+        return found;
+    }
+
+    /// Counts the remaining elements. This cursor does not move.
+    int remaining() throws InvalidProtocolBufferException {
+        int count = 0;
+        for (ItemReader rest = copy(); rest.next(); ) {
+            count++;
+        }
+        return count;
+    }
+
     private void enterEntry() throws InvalidProtocolBufferException {
         boolean nameFirst = start < end && bytes[start] == NAME_TAG;
         enterField(nameFirst ? NAME_TAG : VALUE_TAG, start, elementEnd);
@@ -191,6 +226,15 @@ public final class ItemReader {
 
     public String name() throws InvalidProtocolBufferException {
         return text(nameStart, nameEnd);
+    }
+
+    /// Returns the current name in UTF-8.
+    Bytes encodedName() {
+        return Bytes.ofOwned(Arrays.copyOfRange(bytes, nameStart, nameEnd));
+    }
+
+    int nameLength() {
+        return nameEnd - nameStart;
     }
 
     /// @param name in UTF-8
@@ -290,6 +334,10 @@ public final class ItemReader {
     boolean hasSameBytes(ItemReader other) {
         return Arrays.equals(
                 bytes, elementStart, elementEnd, other.bytes, other.elementStart, other.elementEnd);
+    }
+
+    boolean hasSameContent(ItemReader other) {
+        return Arrays.equals(bytes, start, end, other.bytes, other.start, other.end);
     }
 
     long hashName(Hasher64 hash) {

@@ -8,6 +8,7 @@ import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.UpdateResult;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
+import java.util.SequencedSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -89,8 +90,59 @@ public final class StoredForm {
                                     out);
                             return out.toBytes();
                         });
-        // The size in plain digits decides the notation of all numbers, including the copied ones.
-        // Even a large item's may be plain, if release 0.1.0 stored it.
+        return inOwnNotation(changed, stored);
+    }
+
+    /// Copies some attributes of a stored item, in the order of their names in `names`. The result
+    /// has the bytes that [#of] returns for them.
+    ///
+    /// @throws InvalidArgumentException if the item is malformed
+    public static Bytes only(Bytes stored, SequencedSet<String> names) {
+        return copied(
+                stored,
+                (in, out) -> {
+                    for (String name : names) {
+                        ItemReader found = in.find(Bytes.utf8(name));
+                        if (found != null) {
+                            found.copyElement(out);
+                        }
+                    }
+                });
+    }
+
+    /// Like [#only], for all attributes except one.
+    public static Bytes without(Bytes stored, String name) {
+        Bytes omitted = Bytes.utf8(name);
+        return copied(
+                stored,
+                (in, out) -> {
+                    while (in.next()) {
+                        if (!in.isNamed(omitted)) {
+                            in.copyElement(out);
+                        }
+                    }
+                });
+    }
+
+    private interface Copier {
+        void copy(ItemReader in, ItemWriter out) throws InvalidProtocolBufferException;
+    }
+
+    private static Bytes copied(Bytes stored, Copier copier) {
+        Bytes copied =
+                ItemReader.read(
+                        stored,
+                        in -> {
+                            ItemWriter out = new ItemWriter(0, Decimal::toString);
+                            copier.copy(in, out);
+                            return out.toBytes();
+                        });
+        return inOwnNotation(copied, stored);
+    }
+
+    /// An item's size in plain digits decides the notation of all its numbers, including those that
+    /// were copied from `stored`. Even a large item's may be plain, if release 0.1.0 stored it.
+    private static Bytes inOwnNotation(Bytes changed, Bytes stored) {
         boolean mayBecomePlain =
                 changed.length() <= PLAIN_BYTES_MAX && mayBeShortened(stored.length());
         return shortened(mayBecomePlain ? expanded(changed) : changed);

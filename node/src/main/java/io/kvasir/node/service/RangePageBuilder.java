@@ -7,16 +7,15 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.item.ItemSize;
 import io.kvasir.node.partition.format.StoredItem;
-import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.service.Reader.Hidden;
+import io.kvasir.proto.EncodedSize;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.PointedItem;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ final class RangePageBuilder {
     private final boolean pointed;
     private final int limit;
     private final long bytesMax;
-    private final List<String> entryAttributes;
+    private final Set<String> entryAttributes;
     private final boolean fetchesItems;
     private final long itemBytesMax;
     private final boolean brief;
@@ -56,7 +55,7 @@ final class RangePageBuilder {
         this.hasExpression = filter != null || projection != null;
         this.countOnly = read.getCountOnly();
         this.pointed = read.getLocalIndex().getWithPointers();
-        this.entryAttributes = read.getLocalIndex().getEntryAttributesList();
+        this.entryAttributes = Set.copyOf(read.getLocalIndex().getEntryAttributesList());
         this.fetchesItems = read.getLocalIndex().getFetchesItems();
         this.itemBytesMax =
                 Math.clamp(
@@ -89,7 +88,9 @@ final class RangePageBuilder {
         int wholeBytes = 0;
         if (!entryAttributes.isEmpty()) {
             wholeBytes = fetchesItems ? CapacityUnits.fetchedBytes(sizeBytes) : sizeBytes;
-            sizeBytes = entryBytes(item) + (fetchesItems ? wholeBytes : 0);
+            sizeBytes =
+                    EncodedSize.of(item.attributes(), entryAttributes)
+                            + (fetchesItems ? wholeBytes : 0);
         }
         scanned++;
         scannedBytes += sizeBytes;
@@ -112,10 +113,6 @@ final class RangePageBuilder {
                         && (scanned >= Reader.BRIEF_ITEMS_MAX
                                 || Math.max(scannedBytes, itemBytes) >= Reader.BRIEF_BYTES_MAX);
         return !tooLong;
-    }
-
-    private int entryBytes(StoredItem item) {
-        return (int) ItemSize.of(IndexEntry.projected(item, entryAttributes));
     }
 
     private boolean passes(Bytes key, StoredItem item) {

@@ -8,8 +8,11 @@ import java.math.BigDecimal;
 /// Items are stored with their size, which an update only adjusts. A change to these rules must
 /// therefore measure stored items again.
 public final class ItemSize {
-    static final int CONTAINER_BYTES = 3;
-    static final int ELEMENT_BYTES = 1;
+    /// The overhead of a list or map.
+    public static final int CONTAINER_BYTES = 3;
+
+    /// The overhead of each element of a list or map.
+    public static final int ELEMENT_BYTES = 1;
 
     private ItemSize() {}
 

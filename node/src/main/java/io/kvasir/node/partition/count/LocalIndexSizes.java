@@ -4,7 +4,6 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
-import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.TableRules;
@@ -128,16 +127,10 @@ public record LocalIndexSizes(SequencedMap<Integer, TableSize> byNumber) {
             if (LocalIndexPointers.of(index, item.attributes(), globalKey) != null) {
                 sizes.put(
                         index.number(),
-                        new TableSize(1, sizeBytes(rules.get(), index, globalKey, item)));
+                        new TableSize(1, IndexEntry.localSizeBytes(rules.get(), index, item)));
             }
         }
         return of(sizes);
-    }
-
-    private static int sizeBytes(TableRules rules, Index index, Bytes globalKey, StoredItem item) {
-        return index.projection().kind() == IndexProjection.Kind.ALL
-                ? item.sizeBytes()
-                : IndexEntry.of(rules, index, globalKey, item).map(IndexEntry::sizeBytes).orElse(0);
     }
 
     void write(ByteWriter value) {

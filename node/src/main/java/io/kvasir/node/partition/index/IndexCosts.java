@@ -29,7 +29,11 @@ public final class IndexCosts {
             @Nullable StoredItem after) {
         List<IndexUnits> costs = new ArrayList<>();
         for (Index index : rules.indexes()) {
-            if (index.state() != Index.State.DELETING) {
+            boolean isUnchanged =
+                    before != null
+                            && after != null
+                            && IndexEntry.isSameIn(rules, index, before, after);
+            if (index.state() != Index.State.DELETING && !isUnchanged) {
                 Optional<IndexEntry> old = entry(rules, index, itemKey, before);
                 Optional<IndexEntry> present = entry(rules, index, itemKey, after);
                 double units = units(old, present);

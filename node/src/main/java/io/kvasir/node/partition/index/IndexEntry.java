@@ -2,7 +2,6 @@ package io.kvasir.node.partition.index;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.table.Index;
@@ -14,19 +13,19 @@ import io.kvasir.model.vector.PackedVector;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.proto.AttributeFinder;
-import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.EncodedSize;
 import io.kvasir.proto.ItemComparison;
 import io.kvasir.proto.StoredForm;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The projection of one item into a secondary index.
+/// The projection of one item into a secondary index. Only the index's keys and vector are decoded.
+/// The other attributes are compared, measured and copied as they are stored.
 ///
 /// @param key the entry's global key, or the pointer of a local index
 /// @param attributes the projected attributes, as a serialized `kvasir.v1.Item` or a [VectorEntry]
@@ -37,49 +36,60 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
     /// @return empty if the item is not in the index
     public static Optional<IndexEntry> of(
             TableRules rules, Index index, Bytes itemKey, StoredItem item) {
-        return key(index, itemKey, item)
+        Function<String, @Nullable AttributeValue> attributes = decoder(item);
+        return key(index, itemKey, attributes)
                 .map(key -> {
+                    boolean isAll = index.projection().kind() == IndexProjection.Kind.ALL;
+                    Bytes projected =
+                            isAll
+                                    ? item.attributes()
+                                    : StoredForm.only(
+                                            item.attributes(), projectedNames(rules, index));
                     if (index.isVector()) {
-                        return ofVector(rules, index, key, item);
+                        float[] vector = VectorValues.vector(index, attributes).orElseThrow();
+                        return ofVector(index, key, vector, projected);
                     }
-                    if (index.projection().kind() == IndexProjection.Kind.ALL) {
-                        return new IndexEntry(key, item.attributes(), item.sizeBytes());
-                    }
-                    Item projected = projected(item, projectedNames(rules, index));
                     return new IndexEntry(
-                            key,
-                            Bytes.ofOwned(StoredForm.of(projected).toByteArray()),
-                            (int) ItemSize.of(projected));
+                            key, projected, isAll ? item.sizeBytes() : EncodedSize.of(projected));
                 });
     }
 
-    private static IndexEntry ofVector(TableRules rules, Index index, Bytes key, StoredItem item) {
-        Item projection =
-                index.projection().kind() == IndexProjection.Kind.ALL
-                        ? ItemCodec.fromBytes(ItemCodec.toWire(item.attributes()))
-                        : projected(item, projectedNames(rules, index));
+    private static IndexEntry ofVector(Index index, Bytes key, float[] vector, Bytes projected) {
         String attribute = index.vector().orElseThrow().attribute();
-        float[] vector = VectorValues.vector(index, projection::get).orElseThrow();
-        Item others = projection.without(attribute);
+        Bytes others = StoredForm.without(projected, attribute);
         return new IndexEntry(
                 key,
-                VectorEntry.of(
-                                PackedVector.of(vector),
-                                Bytes.ofOwned(StoredForm.of(others).toByteArray()))
-                        .stored(),
-                (int) ItemSize.of(others)
+                VectorEntry.of(PackedVector.of(vector), others).stored(),
+                EncodedSize.of(others)
                         + ItemSize.utf8Length(attribute)
                         + vector.length * Float.BYTES);
     }
 
     /// Returns the item's key in an index, or empty if it is not in the index.
     public static Optional<Bytes> key(Index index, Bytes itemKey, StoredItem item) {
-        Function<String, @Nullable AttributeValue> attributes =
-                name -> AttributeFinder.find(item.attributes(), name);
+        return key(index, itemKey, decoder(item));
+    }
+
+    private static Optional<Bytes> key(
+            Index index, Bytes itemKey, Function<String, @Nullable AttributeValue> attributes) {
         return index.isGlobal()
                 ? IndexKeys.entry(index, attributes, itemKey)
                 : LocalIndexKeys.pointer(
                         index, attributes.apply(index.sortKey().getFirst().name()), itemKey);
+    }
+
+    /// Decodes each attribute at most once, because the key and the entry both need a vector.
+    private static Function<String, @Nullable AttributeValue> decoder(StoredItem item) {
+        Map<String, AttributeValue> decoded = new HashMap<>();
+        return name ->
+                decoded.computeIfAbsent(name, _ -> AttributeFinder.find(item.attributes(), name));
+    }
+
+    /// Returns the size of an item's entry in a local index, without building the entry.
+    public static int localSizeBytes(TableRules rules, Index index, StoredItem item) {
+        return index.projection().kind() == IndexProjection.Kind.ALL
+                ? item.sizeBytes()
+                : EncodedSize.of(item.attributes(), projectedNames(rules, index));
     }
 
     /// Whether two versions of an item have the same projection in an index.
@@ -93,18 +103,6 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
                         .allMatch(name ->
                                 ItemComparison.isSameIn(
                                         item.attributes(), other.attributes(), name));
-    }
-
-    /// Returns the named attributes of an item.
-    public static Item projected(StoredItem item, Collection<String> names) {
-        SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>();
-        for (String name : names) {
-            AttributeValue value = AttributeFinder.find(item.attributes(), name);
-            if (value != null) {
-                attributes.put(name, value);
-            }
-        }
-        return new Item(attributes);
     }
 
     /// Returns the names of the projected attributes of an index whose projection is not `ALL`.
