@@ -5,6 +5,7 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.proto.internal.v1.FeedRequest;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.PassFeedRequest;
+import io.kvasir.proto.internal.v1.PipelineRequest;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.TransactAction;
@@ -26,6 +27,13 @@ public final class RequestKeyspaces {
             case ReadRequest read ->
                     read.hasRange() ? ofKey(read.getRange().getStart()) : ofKeys(read.getKeys());
             case TransactRequest step -> ofStep(step);
+            case PipelineRequest each ->
+                    switch (each.getRequestCase()) {
+                        case READ -> of(each.getRead());
+                        case WRITE -> of(each.getWrite());
+                        case STEP -> of(each.getStep());
+                        case REQUEST_NOT_SET -> NONE;
+                    };
             case FeedRequest feed -> feed.getIndex();
             case PassFeedRequest pass -> pass.getIndex();
             case ReadChangesRequest changes -> changes.getKeyspace();

@@ -210,10 +210,10 @@ final class RoutedBulkStorage implements BulkStorage {
     }
 
     @Override
-    public void fill(List<ItemRecord> records, Deadline deadline) {
+    public boolean fill(List<ItemRecord> records, Deadline deadline) {
         Map<ByteString, ItemRecord> last = new LinkedHashMap<>();
         records.forEach(record -> last.put(record.getKey(), record));
-        load(OptionalLong.empty(), last.values(), deadline);
+        return load(OptionalLong.empty(), last.values(), deadline).hasClients();
     }
 
     /// Sends at most one request to a partition at a time. Otherwise a key's writes could overtake
@@ -225,12 +225,12 @@ final class RoutedBulkStorage implements BulkStorage {
         while (outcomes.size() < records.size()) {
             List<ItemRecord> group =
                     LoadRun.firstGroup(records.subList(outcomes.size(), records.size()));
-            outcomes.addAll(load(OptionalLong.of(generation), group, deadline));
+            outcomes.addAll(load(OptionalLong.of(generation), group, deadline).outcomes());
         }
         return outcomes;
     }
 
-    private List<LoadOutcome> load(
+    private LoadRun.Result load(
             OptionalLong generation, Collection<ItemRecord> records, Deadline deadline) {
         return execution
                 .network()

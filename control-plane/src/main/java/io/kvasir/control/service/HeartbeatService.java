@@ -37,6 +37,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
     private final LastHeartbeats last;
     private final HeartbeatBaselines baselines;
     private final Counter heartbeats;
+    private final PeerShares peerShares = new PeerShares();
 
     /// @param underReplicated the count from the last plan
     public HeartbeatService(
@@ -86,12 +87,15 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
             throw ClusterGuard.recovering();
         }
         tls.recordNode(report.node().id(), request.getTls(), snapshot.state().nodes().keySet());
-        return NodeReports.toWire(
+        HeartbeatResponse assigned =
+                NodeReports.toWire(
                         snapshot,
                         report,
                         Assignment.of(snapshot, report),
-                        underReplicated.getAsInt())
-                .toBuilder()
+                        underReplicated.getAsInt());
+        return assigned.toBuilder()
+                .setPeerShare(
+                        peerShares.exchange(request, assigned.getNodesList(), report.atNanos()))
                 .setCluster(clusterToJoin(snapshot.state(), request))
                 .putAllScrubs(
                         cluster.scrubs()

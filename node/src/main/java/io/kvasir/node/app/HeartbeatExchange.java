@@ -156,6 +156,7 @@ public final class HeartbeatExchange {
     private void acceptInMemory(HeartbeatResponse response, long sentNanos) {
         clusterClock.update(response.getNowMs(), response.getNowLagMsMax(), sentNanos);
         capacity.accept(response.getSharesList());
+        replicas.pacer().onPeerShare(response.getPeerShare());
     }
 
     /// @param sentNanos when the heartbeat was sent
@@ -164,7 +165,12 @@ public final class HeartbeatExchange {
             survey.forget();
             acceptInMemory(response, sentNanos);
             assignments.accept(
-                    response.toBuilder().clearShares().clearScrubs().clearBaseline().build());
+                    response.toBuilder()
+                            .clearShares()
+                            .clearPeerShare()
+                            .clearScrubs()
+                            .clearBaseline()
+                            .build());
             scrubber.lead(response.getScrubsMap());
         }
     }

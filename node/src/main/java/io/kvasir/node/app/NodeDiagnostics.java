@@ -55,6 +55,7 @@ final class NodeDiagnostics {
         Replicas replicas = host.replicas();
         return probes.report()
                 .setRequestMicros(replicas.pacer().meanLatencyNanos() / 1000)
+                .setBackgroundShare(replicas.pacer().reportedShare())
                 .setCopying(
                         server.isSendingSnapshot()
                                 || replicas.all().stream().anyMatch(each -> each.copiedBytes() > 0))

@@ -1,5 +1,6 @@
 package io.kvasir.node.capacity;
 
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.proto.internal.v1.KeyspaceHotKeys;
 import io.kvasir.proto.internal.v1.KeyspaceShares;
 import io.kvasir.proto.internal.v1.KeyspaceUse;
@@ -66,6 +67,12 @@ public final class CapacityMeters {
             }
         }
         return meter;
+    }
+
+    /// Whether the keyspace is known to be that of the table of the routers' jobs.
+    public boolean isOfJobs(int keyspace) {
+        KeyspaceMeter meter = meters.get(keyspace);
+        return meter != null && meter.table().equals(SystemTableNames.JOBS.value());
     }
 
     private KeyspaceMeter create(int keyspace) {

@@ -75,7 +75,9 @@ final class FeedBatch {
     }
 
     /// Reads the next items of a backfill that is in progress.
-    static FeedBatch ofBackfill(FedIndex fed, FeedProgress from) {
+    ///
+    /// @param hasClients whether requests would wait behind a large batch
+    static FeedBatch ofBackfill(FedIndex fed, FeedProgress from, boolean hasClients) {
         FeedBatch batch = new FeedBatch(fed, from);
         KeyRange owned = fed.state().range().intersection(GlobalKey.keyspaceRange(fed.table()));
         KeyRange unread = new KeyRange(from.backfillFrom().orElseThrow(), null);
@@ -83,20 +85,24 @@ final class FeedBatch {
         if (rest != null) {
             fed.replica()
                     .store()
-                    .scan(Space.ITEM.range(rest), Direction.FORWARD, Tier.ONCE, batch::addItem);
+                    .scan(
+                            Space.ITEM.range(rest),
+                            Direction.FORWARD,
+                            Tier.ONCE,
+                            (key, value) -> batch.addItem(key, value, hasClients));
         }
         Optional<Bytes> next =
-                batch.round.isFullForBackfill()
+                batch.round.isFullForBackfill(hasClients)
                         ? Optional.of(Space.inner(Objects.requireNonNull(batch.last)).successor())
                         : Optional.empty();
         batch.progress = new FeedProgress(from.index(), from.changes(), next);
         return batch;
     }
 
-    private boolean addItem(Bytes key, Bytes value) {
+    private boolean addItem(Bytes key, Bytes value, boolean hasClients) {
         round.add(key, value);
         last = key;
-        return !round.isFullForBackfill();
+        return !round.isFullForBackfill(hasClients);
     }
 
     FeedRound round() {

@@ -5,6 +5,7 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.node.feed.Delivery.PartitionResult;
 import io.kvasir.node.feed.IndexPartitions.StepResult;
+import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.format.KeyRanges;
@@ -62,6 +63,7 @@ final class FeedTurn {
             FeedLag lag,
             IndexWatermark watermark,
             IndexPressure pressure,
+            BackgroundPacer pacer,
             Executor threads,
             LongSupplier nanoTime,
             long delayMs) {}
@@ -108,7 +110,7 @@ final class FeedTurn {
         if (part == null) {
             session.roundBegunNanos = now();
         }
-        return deliver(FeedBatch.ofBackfill(fed, from));
+        return deliver(FeedBatch.ofBackfill(fed, from, feed.pacer.hasClients()));
     }
 
     /// Holds a batch back until its newest change is `delayMs` old, so that a backlog of older

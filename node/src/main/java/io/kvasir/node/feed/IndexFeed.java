@@ -3,6 +3,7 @@ package io.kvasir.node.feed;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.feed.FeedTurn.Next;
 import io.kvasir.node.feed.IndexPressure.Lag;
+import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.PartitionState;
@@ -84,6 +85,7 @@ final class IndexFeed {
             KeyspaceId table,
             KeyspaceId index,
             IndexPartitions partitions,
+            BackgroundPacer pacer,
             Executor threads,
             Semaphore slowTurnPermits,
             LongSupplier nanoTime,
@@ -101,7 +103,8 @@ final class IndexFeed {
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
         this.entries = new FeedEntries(replica, table, index, nanoTime.getAsLong());
         this.shared =
-                new FeedTurn.Shared(slow, lag, watermark, pressure, threads, nanoTime, delayMs);
+                new FeedTurn.Shared(
+                        slow, lag, watermark, pressure, pacer, threads, nanoTime, delayMs);
     }
 
     Replica replica() {

@@ -223,6 +223,7 @@ public final class IndexFeeder implements IndexBarriers {
                         table,
                         index,
                         partitions,
+                        replicas.pacer(),
                         threads,
                         slowTurnPermits,
                         nanoTime,

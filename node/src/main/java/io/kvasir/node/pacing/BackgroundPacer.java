@@ -24,6 +24,12 @@ import java.util.function.LongSupplier;
 /// A task keeps to its share by pausing after each step, in proportion to the time that the step
 /// took.
 ///
+/// Pauses are not enough for work that writes log entries in bulk, because a request waits for the
+/// whole entry before it. Restores, imports and backfills therefore also take small steps while
+/// there are clients ([#hasClients]). Their entries load the followers too, so the clients of the
+/// *peers* count as well: the nodes that share a partition with this one. Heartbeats carry their
+/// shares.
+///
 /// Invariants:
 ///
 /// - Each kind of work gets at least the minimum of its [Priority], so none starves on a node that
@@ -50,12 +56,18 @@ public final class BackgroundPacer implements AutoCloseable {
     /// The longest that a scan keeps a processor between two pauses.
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /// How long a request, or the peers' share, counts as a sign of clients. It spans a lost
+    /// heartbeat.
+    static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /// The range of the share for a kind of work.
     public enum Priority {
         /// Durability or disk space depends on it: snapshots and change logs.
         HIGH(1 / 2.0, 1),
         /// Someone waits for it: expiry, backfills and backups.
         NORMAL(1 / 4.0, 1),
+        /// Restores and imports, which also keep to the share of the peers.
+        FILL(1 / 4.0, 1),
         /// Compactions, whose rate limiter adds what writes need.
         COMPACTION(1 / 16.0, 1),
         /// It only improves statistics.
@@ -80,6 +92,9 @@ public final class BackgroundPacer implements AutoCloseable {
     private long meanSinceNanos;
     private long updatedNanos;
     private double share = 1;
+    private long requestedNanos;
+    private double peerShare;
+    private long peerShareNanos;
     private volatile boolean closed;
 
     /// @param nanos the monotonic clock
@@ -88,6 +103,7 @@ public final class BackgroundPacer implements AutoCloseable {
         this.timers = timers;
         this.updatedNanos = nanos.getAsLong();
         this.meanSinceNanos = updatedNanos;
+        this.requestedNanos = updatedNanos - RECENT_NANOS;
     }
 
     /// Records the latency of a client's request for single items.
@@ -112,14 +128,44 @@ public final class BackgroundPacer implements AutoCloseable {
     }
 
     public synchronized double share(Priority priority) {
+        long now = adjust();
+        boolean followsPeers = priority == Priority.FILL && havePeersClients(now);
+        return Math.clamp(
+                followsPeers ? Math.min(share, peerShare) : share, priority.min, priority.max);
+    }
+
+    /// @return the current time
+    private long adjust() {
         long now = nanos.getAsLong();
         if (now - updatedNanos >= INTERVAL_NANOS) {
             updatedNanos = now;
             long all = requests.sumThenReset();
             double factor = slow.sumThenReset() * SLOW_ONE_IN > all ? 0.5 : RECOVERY;
             share = all == 0 ? 1 : Math.clamp(share * factor, Priority.LOW.min, 1);
+            requestedNanos = all == 0 ? requestedNanos : now;
         }
-        return Math.clamp(share, priority.min, priority.max);
+        return now;
+    }
+
+    /// Returns the share for the peers, or 0 if this node has served no client lately. It leaves
+    /// out the peers' own share, which would otherwise circulate for ever.
+    public synchronized double reportedShare() {
+        return adjust() - requestedNanos < RECENT_NANOS ? share : 0;
+    }
+
+    /// @param lowest the lowest share that the peers report; 0 if none reports one
+    public synchronized void onPeerShare(double lowest) {
+        peerShare = lowest;
+        peerShareNanos = nanos.getAsLong();
+    }
+
+    /// Whether this node or a peer has served a client lately.
+    public synchronized boolean hasClients() {
+        return reportedShare() > 0 || havePeersClients(nanos.getAsLong());
+    }
+
+    private boolean havePeersClients(long now) {
+        return peerShare > 0 && now - peerShareNanos < RECENT_NANOS;
     }
 
     /// The pause that must follow a step of work.

@@ -397,17 +397,22 @@ final class BulkRequests {
                         .toList();
         List<KeyRange> ranges = commands.stream().map(load -> Access.only(load.key())).toList();
         return access.leader(request.getPartition(), ranges, caller)
-                .thenCompose(replica ->
-                        replica.proposer()
-                                .load(commands, caller.deadlineNanos(), caller.lockWait())
-                                .thenApplyAsync(
-                                        outcomes -> response(replica, commands, outcomes),
-                                        caller.thread()));
+                .thenCompose(replica -> {
+                    BackgroundPacer.Task task = pacer.begin(Priority.FILL);
+                    var loaded =
+                            replica.proposer()
+                                    .load(commands, caller.deadlineNanos(), caller.lockWait());
+                    // Replicated writes are those of another region's clients, and do not yield.
+                    return (generation.isPresent() ? loaded : loaded.thenCompose(task::end))
+                            .thenApplyAsync(
+                                    outcomes -> response(replica, commands, outcomes),
+                                    caller.thread());
+                });
     }
 
-    private static LoadResponse response(
+    private LoadResponse response(
             Replica replica, List<LoadCommand> commands, List<CommandOutcome> outcomes) {
-        LoadResponse.Builder response = LoadResponse.newBuilder();
+        LoadResponse.Builder response = LoadResponse.newBuilder().setHasClients(pacer.hasClients());
         for (int i = 0; i < outcomes.size(); i++) {
             if (outcomes.get(i) instanceof WriteOutcome.Failed failed) {
                 response.addOutcomes(LoadOutcome.LOAD_OUTCOME_UNSPECIFIED);

@@ -8,6 +8,7 @@ import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexBarriers;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.BulkScanRequest;
 import io.kvasir.proto.internal.v1.BulkScanResponse;
 import io.kvasir.proto.internal.v1.ChangedKeysRequest;
@@ -95,6 +96,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
     private final SlowRequestWatch slow;
     private final Pipelines pipelines;
     private final BackgroundPacer pacer;
+    private final CapacityMeters meters;
     private final LongSupplier nanos;
     private final Deadline.Ticker ticker;
     private final Supplier<Executor> here;
@@ -129,6 +131,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         Access access = new Access(replicas, cluster, stalenessMax, readyTimeout, nanos);
         CapacityGate capacity = new CapacityGate(meters);
         this.pacer = replicas.pacer();
+        this.meters = meters;
         this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
         this.writes = new Writes(access, commands, capacity);
         this.large = new LargeWrites(decoders, new MemoryLimit(LargeWrites.QUEUED_BYTES_MAX));
@@ -249,7 +252,10 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         Deadline deadline =
                 Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS, ticker);
         IncomingCall caller = new IncomingCall(deadline, thread, nanos);
-        reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
+        // Otherwise a job would yield to its own checkpoints.
+        if (!meters.isOfJobs(RequestKeyspaces.of(request))) {
+            reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
+        }
         switch (request.getRequestCase()) {
             case READ ->
                     read(

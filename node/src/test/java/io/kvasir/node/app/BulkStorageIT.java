@@ -14,6 +14,7 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.command.TransactionResult;
@@ -29,7 +30,9 @@ import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogRecord;
 import io.kvasir.proto.internal.v1.LogRule;
+import io.kvasir.proto.internal.v1.PipelineRequests;
 import io.kvasir.proto.internal.v1.RegionRule;
+import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.WriteMode;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.routing.RoutingConfig;
@@ -236,6 +239,47 @@ class BulkStorageIT {
                         scan(keys).isEmpty()
                                 && bulk.cut(keys, 0, 2, deadline()).getFirst().since() > start);
         assertThatThrownBy(() -> bulk.readLog(read, deadline())).hasMessageStartingWith("TRIMMED");
+    }
+
+    @Test
+    void fillReportsClientsExceptThoseOfTheJobTable() {
+        KeyspaceId table = new KeyspaceId(4);
+        KeyspaceId jobs = new KeyspaceId(5);
+        setRules(table, 1, 3600, 0, WriteMode.WRITE_MODE_FILLING);
+        nodes.name(jobs, SystemTableNames.JOBS.value());
+        List<ItemRecord> records = List.of(record(table, 1).build());
+
+        // The pacer takes note of requests only every 100 ms.
+        await().atMost(TestNodes.TIMEOUT)
+                .during(Duration.ofMillis(500))
+                .until(() -> {
+                    readThroughPipeline(jobs);
+                    return !bulk.fill(records, deadline());
+                });
+        await().atMost(TestNodes.TIMEOUT)
+                .until(() -> {
+                    readThroughPipeline(new KeyspaceId(6));
+                    return bulk.fill(records, deadline());
+                });
+        await().atMost(TestNodes.TIMEOUT).until(() -> !bulk.fill(records, deadline()));
+
+        nodes.reportPeerShare(0.5);
+        assertThat(bulk.fill(records, deadline())).isTrue();
+    }
+
+    private static void readThroughPipeline(KeyspaceId table) throws Exception {
+        PipelineRequests.Builder requests = PipelineRequests.newBuilder();
+        requests.addRequestsBuilder()
+                .setTimeoutMicros(TimeUnit.MICROSECONDS.convert(TestNodes.TIMEOUT))
+                .getReadBuilder()
+                .setPartition(TestNodes.reference(PARTITION, leader().state().epoch().value()))
+                .getKeysBuilder()
+                .addKeys(record(table, 1).getKey());
+        var call = StorageGrpc.newBlockingV2Stub(nodes.stub("n1").getChannel()).pipeline();
+        call.write(requests.build());
+        assertThat(call.read().getResponsesList()).as("the node accepts the call").isEmpty();
+        assertThat(call.read().getResponsesList()).hasSize(1);
+        call.halfClose();
     }
 
     @Test

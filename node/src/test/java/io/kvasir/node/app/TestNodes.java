@@ -173,6 +173,11 @@ final class TestNodes implements AutoCloseable {
         running.values().forEach(node -> node.assign(respond().addShares(shares).build()));
     }
 
+    /// Sends the lowest share of background work among the peers, as the control plane does.
+    void reportPeerShare(double share) {
+        running.values().forEach(node -> node.assign(respond().setPeerShare(share).build()));
+    }
+
     private static int port(String address) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }

@@ -39,6 +39,34 @@ class BackgroundPacerTest {
     }
 
     @Test
+    void hasClientsForAShortTimeAfterARequest() {
+        assertThat(pacer.hasClients()).isFalse();
+        interval(0, 1);
+        assertThat(pacer.reportedShare()).isEqualTo(0.5);
+        interval(0, 0);
+        assertThat(pacer.hasClients()).isTrue();
+
+        nanos += BackgroundPacer.RECENT_NANOS;
+
+        assertThat(pacer.hasClients()).isFalse();
+        assertThat(pacer.reportedShare()).isZero();
+    }
+
+    @Test
+    void fillsYieldToTheClientsOfPeersUntilTheirShareIsOutdated() {
+        pacer.onPeerShare(0.1);
+        assertThat(pacer.hasClients()).isTrue();
+        assertThat(pacer.share(Priority.FILL)).isEqualTo(0.25);
+        assertThat(pacer.share(Priority.NORMAL)).isOne();
+        assertThat(pacer.reportedShare()).as("it does not return to the peers").isZero();
+
+        nanos += BackgroundPacer.RECENT_NANOS;
+
+        assertThat(pacer.hasClients()).isFalse();
+        assertThat(pacer.share(Priority.FILL)).isOne();
+    }
+
+    @Test
     void recountsNeverRunAtFullSpeed() {
         assertThat(pacer.pauseNanos(Priority.NORMAL, 1000)).isZero();
         assertThat(pacer.pauseNanos(Priority.LOW, 1000)).isEqualTo(3000);

@@ -97,7 +97,7 @@ public abstract class SimulatedBulkStorage implements BulkStorage {
     }
 
     @Override
-    public void fill(List<ItemRecord> records, Deadline deadline) {
+    public boolean fill(List<ItemRecord> records, Deadline deadline) {
         throw new UnsupportedOperationException("no simulation fills a table");
     }
 }

@@ -195,7 +195,7 @@ public final class BackupRun extends TransactionScenario {
 
         /// The keyspace is the number of a restore.
         @Override
-        public void fill(List<ItemRecord> records, Deadline deadline) {
+        public boolean fill(List<ItemRecord> records, Deadline deadline) {
             for (ItemRecord record : records) {
                 delay();
                 Restored into =
@@ -207,6 +207,7 @@ public final class BackupRun extends TransactionScenario {
                 }
                 into.put(record.getKey().substring(GlobalKey.KEYSPACE_BYTES), record.getItem());
             }
+            return false;
         }
 
         @Override

@@ -75,14 +75,19 @@ class IndexLoadIT {
     /// The backfill's smallest share of the time is a quarter.
     @Test
     void backfillYieldsToSlowWritersWithoutStarving() {
-        Duration besideFast = backfill(false);
-        Duration besideSlow = backfill(true);
+        Duration besideFast = backfill(Duration.ofMillis(1));
+        Duration besideSlow = backfill(Duration.ofMillis(20));
 
         assertThat(besideSlow).isBetween(besideFast.multipliedBy(2), besideFast.multipliedBy(8));
     }
 
-    /// @param isSlow whether the nodes report the concurrent writes as slow
-    private static Duration backfill(boolean isSlow) {
+    @Test
+    void backfillTakesLargerStepsWithoutClients() {
+        assertThat(backfill(null)).isLessThan(backfill(Duration.ofMillis(1)).dividedBy(2));
+    }
+
+    /// @param latency that the nodes report for the concurrent writes; null if they report none
+    private static Duration backfill(Duration latency) {
         QuietTable run = new QuietTable();
         run.add(run.table.keysOnlyIndex);
         for (int i = 0; i < 4_000; i++) {
@@ -91,9 +96,9 @@ class IndexLoadIT {
         }
         run.runFor(Duration.ofSeconds(1));
         run.every(STEADY, () -> run.write(run.random().nextInt(KEYS), 0));
-        if (isSlow) {
-            long slow = Duration.ofMillis(20).toNanos();
-            run.every(STEADY, () -> run.nodes().onEachNode(node -> node.pacer().observe(slow)));
+        if (latency != null) {
+            long nanos = latency.toNanos();
+            run.every(STEADY, () -> run.nodes().onEachNode(node -> node.pacer().observe(nanos)));
         }
         run.table.add(run.table.fullIndex);
         Replica leader = run.controlPlane().serving().getFirst();

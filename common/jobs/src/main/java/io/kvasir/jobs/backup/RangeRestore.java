@@ -48,13 +48,14 @@ public record RangeRestore(BackupContext context) implements JobHandler {
     @Override
     public JobResult run(Lease lease) {
         RestorePart.Builder part = lease.job().state(RestorePart.parser()).toBuilder();
+        PacedFill fill = new PacedFill(context.storage()::fill, () -> lease.caller().deadline());
         try (Cursor<ArchiveRecord> items =
                 new RestorePoints(context)
                         .items(
                                 part.getPoint(),
                                 HashRanges.selection(part.getRange(), part.getAfter()))) {
             while (items.hasNext()) {
-                context.storage().fill(batch(items, part), lease.caller().deadline());
+                fill.write(batch(items, part));
                 part.getProgressBuilder()
                         .setFraction(HashRanges.fraction(part.getRange(), part.getAfter()));
                 lease.checkpoint(part.build(), part.getProgress().getBytes(), 0);

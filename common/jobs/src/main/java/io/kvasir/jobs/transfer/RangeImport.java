@@ -7,6 +7,7 @@ import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
+import io.kvasir.jobs.backup.PacedFill;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.Item;
@@ -37,7 +38,7 @@ final class RangeImport {
 
     private final Lease lease;
     private final ManagedTables tables;
-    private final BulkStorage bulk;
+    private final PacedFill fill;
     private final ImportState.Builder state;
     private final ObjectStore store;
     private final List<ItemRecord> batch = new ArrayList<>();
@@ -46,7 +47,7 @@ final class RangeImport {
     RangeImport(Lease lease, Archives archives, ManagedTables tables, BulkStorage bulk) {
         this.lease = lease;
         this.tables = tables;
-        this.bulk = bulk;
+        this.fill = new PacedFill(bulk::fill, () -> lease.caller().deadline());
         this.state = lease.job().state(ImportState.parser()).toBuilder();
         this.store = archives.get(state.getRequest().getBucket()).store();
     }
@@ -145,9 +146,7 @@ final class RangeImport {
     }
 
     private void flush(long done) {
-        if (!batch.isEmpty()) {
-            bulk.fill(List.copyOf(batch), lease.caller().deadline());
-        }
+        fill.write(batch);
         lease.checkpoint(
                 state.setImported(state.getImported() + batch.size()).setDoneBytes(done).build(),
                 done,

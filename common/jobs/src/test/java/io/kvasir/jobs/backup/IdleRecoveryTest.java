@@ -327,7 +327,7 @@ class IdleRecoveryTest {
         }
 
         @Override
-        public void fill(List<ItemRecord> records, Deadline deadline) {
+        public boolean fill(List<ItemRecord> records, Deadline deadline) {
             throw new AssertionError();
         }
 

@@ -112,7 +112,7 @@ class RangeCopierTest {
         }
 
         @Override
-        public void fill(List<ItemRecord> records, Deadline deadline) {
+        public boolean fill(List<ItemRecord> records, Deadline deadline) {
             throw new AssertionError();
         }
 

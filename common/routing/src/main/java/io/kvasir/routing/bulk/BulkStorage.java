@@ -54,8 +54,11 @@ public interface BulkStorage {
 
     /// Puts items into a table that is being filled; they get new versions. The caller validates
     /// them. The last record of a key wins, and an item that does not fit an index is left out of
-    /// it. Fails with `PRECONDITION_FAILED` once the filling has ended.
-    void fill(List<ItemRecord> records, Deadline deadline);
+    /// it. Fails with `PRECONDITION_FAILED` once the filling has ended. Nodes delay their response
+    /// while clients' requests are slow.
+    ///
+    /// @return whether the nodes have clients, whose requests would wait behind a large call
+    boolean fill(List<ItemRecord> records, Deadline deadline);
 
     /// Applies writes of other regions, each unless its key has a later one. Waits for locked
     /// items, for versions more than a second ahead, and for the table's rules to have this

@@ -21,8 +21,8 @@ public final class FeedRound {
     private static final int ITEMS_MAX = 1000;
     private static final int BYTES_MAX = 1 << 20;
 
-    /// Backfill rounds are this many times smaller, because writes queue behind a round's log
-    /// entries.
+    /// Beside clients, backfill rounds are this many times smaller, because writes queue behind a
+    /// round's log entries.
     private static final int BACKFILL_DIVISOR = 8;
 
     private final TableRules rules;
@@ -77,9 +77,9 @@ public final class FeedRound {
     }
 
     /// Like `isFull`, for a backfill round.
-    public boolean isFullForBackfill() {
-        return currentEntries.size() >= ITEMS_MAX / BACKFILL_DIVISOR
-                || bytes >= BYTES_MAX / BACKFILL_DIVISOR;
+    public boolean isFullForBackfill(boolean hasClients) {
+        int divisor = hasClients ? BACKFILL_DIVISOR : 1;
+        return currentEntries.size() >= ITEMS_MAX / divisor || bytes >= BYTES_MAX / divisor;
     }
 
     /// Returns the index entries to write.

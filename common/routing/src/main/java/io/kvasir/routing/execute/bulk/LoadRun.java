@@ -27,6 +27,10 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     private static final long GROUP_BYTES_MAX = 512 << 10;
     private static final int GROUP_RECORDS_MAX = 512;
 
+    /// @param outcomes one for each record
+    /// @param hasClients whether a node reported clients; releases up to 0.5.0 never do
+    public record Result(List<LoadOutcome> outcomes, boolean hasClients) {}
+
     record Load(int index, Bytes key, ItemRecord record) implements KeyedRun.Pending {
         @Override
         public long wireBytes() {
@@ -37,7 +41,8 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     private final Execution execution;
     private final OptionalLong generation;
     private final LoadOutcome[] outcomes;
-    private final CompletableFuture<List<LoadOutcome>> result = new CompletableFuture<>();
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
+    private volatile boolean hasClients;
 
     private LoadRun(Execution execution, OptionalLong generation, int records, Deadline deadline) {
         super(execution, deadline);
@@ -48,7 +53,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
 
     /// @param generation present for replicated writes
     /// @return fails as soon as one record does; others may have been written
-    public static CompletableFuture<List<LoadOutcome>> run(
+    public static CompletableFuture<Result> run(
             Execution execution,
             OptionalLong generation,
             List<ItemRecord> records,
@@ -107,6 +112,9 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     @Override
     protected Optional<Retry<Load>> settle(
             Partition partition, LoadResponse reply, List<Load> loads) {
+        if (reply.getHasClients()) {
+            hasClients = true;
+        }
         List<Load> again = new ArrayList<>();
         for (int i = 0; i < loads.size(); i++) {
             if (reply.getOutcomes(i) == LoadOutcome.LOAD_OUTCOME_UNSPECIFIED) {
@@ -133,6 +141,6 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
 
     @Override
     protected void finish() {
-        result.complete(List.of(outcomes));
+        result.complete(new Result(List.of(outcomes), hasClients));
     }
 }

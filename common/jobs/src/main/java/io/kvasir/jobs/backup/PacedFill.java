@@ -1,0 +1,55 @@
+package io.kvasir.jobs.backup;
+
+import io.grpc.Deadline;
+import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.routing.bulk.BulkStorage;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/// The writer of a restore's or an import's batches, which yields to clients (decision 23).
+///
+/// A batch has megabytes. Sent at once, it keeps the nodes busy, which is the fastest way on an
+/// idle cluster. But a client's write would then wait for several full log entries. Each response
+/// therefore says whether the nodes have clients. While they do, this writer sends one small step
+/// at a time, and the nodes pace it by delaying their responses. The first step is always small.
+///
+/// Each step has its own deadline, so a batch completes however much it is slowed down.
+public final class PacedFill {
+    static final int STEP_BYTES_MAX = 64 << 10;
+    static final int STEP_RECORDS_MAX = 128;
+
+    private final BiPredicate<List<ItemRecord>, Deadline> fill;
+    private final Supplier<Deadline> deadlines;
+    private boolean hasClients = true;
+
+    /// @param fill [BulkStorage#fill]
+    /// @param deadlines supplies the deadline of each step
+    public PacedFill(BiPredicate<List<ItemRecord>, Deadline> fill, Supplier<Deadline> deadlines) {
+        this.fill = fill;
+        this.deadlines = deadlines;
+    }
+
+    /// Writes the records in their order. After a failure, some may have been written.
+    public void write(List<ItemRecord> batch) {
+        for (int done = 0; done < batch.size(); ) {
+            List<ItemRecord> rest = batch.subList(done, batch.size());
+            int step = hasClients ? smallStep(rest) : rest.size();
+            hasClients = fill.test(rest.subList(0, step), deadlines.get());
+            done += step;
+        }
+    }
+
+    /// Returns the number of leading records that fit a step, which is at least one.
+    private static int smallStep(List<ItemRecord> records) {
+        int countMax = Math.min(records.size(), STEP_RECORDS_MAX);
+        long bytes = 0;
+        for (int i = 0; i < countMax; i++) {
+            bytes += records.get(i).getSerializedSize();
+            if (i > 0 && bytes > STEP_BYTES_MAX) {
+                return i;
+            }
+        }
+        return countMax;
+    }
+}
