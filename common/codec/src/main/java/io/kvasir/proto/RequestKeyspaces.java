@@ -47,7 +47,7 @@ public final class RequestKeyspaces {
                 : NONE;
     }
 
-    private static int ofKey(ByteString key) {
+    public static int ofKey(ByteString key) {
         return GlobalKey.keyspaceNumber(key.asReadOnlyByteBuffer());
     }
 }

@@ -52,7 +52,7 @@ class ReadRoutingTest {
         DataPlane.await(core.data().put(put(item("a", 1, "x"), ""), within(5_000)));
     }
 
-    /// For two seconds after a write eventual reads go to the leader alone.
+    /// For two seconds after a write, eventual reads of its item go to the leader alone.
     private void forgetWrites() {
         core.close();
         core = core(cluster);

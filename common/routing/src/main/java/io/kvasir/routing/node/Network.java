@@ -16,6 +16,11 @@ public interface Network extends TimeSource {
     /// @return a channel that the caller must close
     ManagedChannel connect(String address);
 
+    /// Whether the node at this `host:port` runs in this process, and is called without a socket.
+    default boolean isLocal(String address) {
+        return false;
+    }
+
     /// The number of connections of a channel, among which it chooses by the calling thread.
     default int connections() {
         return 1;

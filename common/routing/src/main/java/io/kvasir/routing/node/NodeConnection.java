@@ -40,6 +40,7 @@ public final class NodeConnection {
     private static final int AVOID_DOUBLINGS_MAX = 2;
 
     private final Node node;
+    private final boolean local;
     private final ManagedChannel channel;
     private final LongSupplier nanoTime;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -56,6 +57,7 @@ public final class NodeConnection {
     NodeConnection(Node node, Network network, LongSupplier nanoTime) {
         this.node = node;
         this.network = network;
+        this.local = network.isLocal(node.storageAddress());
         this.channel = network.connect(node.storageAddress());
         this.nanoTime = nanoTime;
         this.silence = new UnresponsiveDetector(nanoTime.getAsLong());
@@ -68,6 +70,11 @@ public final class NodeConnection {
 
     public Node node() {
         return node;
+    }
+
+    /// Whether the node runs in this process.
+    public boolean isLocal() {
+        return local;
     }
 
     public int inFlight() {
@@ -163,7 +170,8 @@ public final class NodeConnection {
     }
 
     NodeLoad load(boolean near, boolean lagging, boolean slow) {
-        return new NodeLoad(inFlight.get(), latencyNanos, near, lagging || isAvoided(), slow);
+        return new NodeLoad(
+                inFlight.get(), latencyNanos, local, near || local, lagging || isAvoided(), slow);
     }
 
     private void observe(CallResult<?> result, long startNanos, long nowNanos, boolean waits) {

@@ -162,6 +162,8 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
 
     @Override
     public void onMessage(PipelineResponses message) {
+        // A busy call would use up even the initial demand within days.
+        call.request(1);
         List<Runnable> completions = new ArrayList<>(message.getResponsesCount());
         synchronized (this) {
             accepted = true;

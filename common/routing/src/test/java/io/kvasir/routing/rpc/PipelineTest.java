@@ -81,6 +81,14 @@ final class PipelineTest {
     }
 
     @Test
+    void responsesDoNotUseUpTheCallsDemand() {
+        open();
+        long demand = node().demand;
+        node().receive(PipelineResponses.getDefaultInstance());
+        assertThat(node().demand).isEqualTo(demand);
+    }
+
+    @Test
     void matchesResponsesInAnyOrder() {
         open();
         var first = write(1_000);
@@ -266,8 +274,10 @@ final class PipelineTest {
         Listener<R> listener;
         boolean ready = true;
         boolean halfClosed;
+        long demand;
 
         void receive(R message) {
+            demand--;
             listener.onMessage(message);
         }
 
@@ -287,7 +297,9 @@ final class PipelineTest {
         }
 
         @Override
-        public void request(int count) {}
+        public void request(int count) {
+            demand += count;
+        }
 
         @Override
         public void cancel(String message, Throwable cause) {}

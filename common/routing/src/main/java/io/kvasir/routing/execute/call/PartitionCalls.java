@@ -9,6 +9,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.partition.Partition;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.ChangedKeysRequest;
 import io.kvasir.proto.internal.v1.ChangedKeysResponse;
@@ -80,7 +81,7 @@ public final class PartitionCalls {
         this.cache = cache;
         this.nodes = nodes;
         this.laggingReplicas = new LaggingReplicas(nanoTime);
-        this.recentWrites = new RecentWrites(nanoTime);
+        this.recentWrites = new RecentWrites(cache::map, nanoTime);
         this.replicas = new ReplicaSelector(cache, nodes, zone, laggingReplicas::contains, random);
         this.events = events;
         this.nanoTime = nanoTime;
@@ -92,7 +93,7 @@ public final class PartitionCalls {
                         nanoTime);
         this.reads =
                 new RequestBatcher<>(
-                        new ReadMerger(),
+                        new ReadMerger(recentWrites::affect),
                         (partition, request, deadline) ->
                                 readNow(partition, request, isStrong(request), deadline, 0),
                         nodes::after,
@@ -207,7 +208,7 @@ public final class PartitionCalls {
         boolean waits = request.getWaitMs() > 0;
         return call(
                 partition,
-                eventual(partition, failures),
+                eventual(partition, recentWrites.affect(request), failures),
                 new Outgoing<>(
                         waits ? longPoll(method) : unary(method),
                         request,
@@ -244,8 +245,9 @@ public final class PartitionCalls {
         return lockSettler.settle(locks, deadline);
     }
 
-    /// Sends a read. An eventual read goes to any replica, but first to the leader just after a
-    /// write. Once every replica has failed it goes to the leader, which can give any guarantee.
+    /// Sends a read. An eventual read goes to any replica, but first to the leader if a [recent
+    /// write][RecentWrites] affects it. Once every replica has failed it goes to the leader, which
+    /// can give any guarantee.
     public CompletableFuture<Attempt<ReadResponse>> read(
             Partition partition, ReadRequest request, Deadline deadline, int failures) {
         int cycle = partition.replicas().size() + 1;
@@ -297,7 +299,9 @@ public final class PartitionCalls {
             int failures) {
         return call(
                 partition,
-                strong ? replicas.leader(partition, failures) : eventual(partition, failures),
+                strong
+                        ? replicas.leader(partition, failures)
+                        : eventual(partition, recentWrites.affect(sent), failures),
                 new Outgoing<>(
                         pipelined(Pipeline.READ, failures),
                         sent,
@@ -307,8 +311,8 @@ public final class PartitionCalls {
                 deadline);
     }
 
-    private Optional<NodeConnection> eventual(Partition partition, int failures) {
-        if (failures == 0 && recentWrites.contains(partition.id())) {
+    private Optional<NodeConnection> eventual(Partition partition, boolean written, int failures) {
+        if (failures == 0 && written) {
             Optional<NodeConnection> leader = replicas.leader(partition, 0);
             if (leader.isPresent() && !leader.get().isAvoided()) {
                 return leader;
@@ -457,8 +461,29 @@ public final class PartitionCalls {
                                 result instanceof CallResult.Responded<R>);
                         events.called(node.node().id(), partition.id(), sent.request(), nanos);
                     }
-                    return toAttempt(partition, node, sent, result);
+                    Attempt<R> attempt = toAttempt(partition, node, sent, result);
+                    if (node.isLocal() && !sent.toLeader()) {
+                        observeLocal(partition.id(), node.node().id(), attempt);
+                    }
+                    return attempt;
                 });
+    }
+
+    /// Avoids the local replica while it is stale or fails eventual reads. Otherwise a retry would
+    /// choose it again, although its disk may hang.
+    private void observeLocal(PartitionId partition, NodeId node, Attempt<?> attempt) {
+        switch (attempt) {
+            case Attempt.Responded<?> responded -> {
+                if (responded.reply() instanceof ReadResponse read) {
+                    laggingReplicas.onLocalRead(partition, node, read.getStalenessMs());
+                }
+            }
+            case Attempt.Failed<?> failed -> {
+                if (RetryRules.mayRetryRead(failed.failure())) {
+                    laggingReplicas.add(partition, node);
+                }
+            }
+        }
     }
 
     private <R> Attempt<R> toAttempt(
@@ -477,7 +502,7 @@ public final class PartitionCalls {
                     cache.learnLeader(partition.id(), node);
                 }
                 if (sent.write()) {
-                    recentWrites.add(partition.id());
+                    recentWrites.add(partition.id(), sent.request());
                 }
                 yield new Attempt.Responded<>(responded.reply());
             }

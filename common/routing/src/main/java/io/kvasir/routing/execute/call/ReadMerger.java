@@ -8,6 +8,7 @@ import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StoredItem;
+import io.kvasir.proto.v1.Consistency;
 import io.kvasir.routing.execute.call.RequestBatcher.Merger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +43,16 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
             long appliedIndexMin,
             long stalenessMaxMs,
             boolean withExpired,
-            int admission) {}
+            int admission,
+            boolean written) {}
+
+    private final Predicate<ReadRequest> isWritten;
+
+    /// @param isWritten whether a recent write affects an eventual read. Such reads are not merged
+    ///   with others, because one of them would send the whole batch to the leader
+    ReadMerger(Predicate<ReadRequest> isWritten) {
+        this.isWritten = isWritten;
+    }
 
     static boolean isMergeable(ReadRequest request) {
         return request.getAppliedIndexMin() == 0;
@@ -63,7 +73,8 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
                 request.getAppliedIndexMin(),
                 request.getStalenessMaxMs(),
                 request.getWithExpired(),
-                request.getAdmissionValue());
+                request.getAdmissionValue(),
+                request.getConsistency() != Consistency.STRONG && isWritten.test(request));
     }
 
     @Override

@@ -1,38 +1,171 @@
 package io.kvasir.routing.execute.call;
 
+import com.google.protobuf.ByteString;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
-import java.util.concurrent.ConcurrentHashMap;
+import io.kvasir.proto.RequestKeyspaces;
+import io.kvasir.proto.internal.v1.LoadRequest;
+import io.kvasir.proto.internal.v1.LockedKey;
+import io.kvasir.proto.internal.v1.RangeRead;
+import io.kvasir.proto.internal.v1.ReadChangesRequest;
+import io.kvasir.proto.internal.v1.ReadRequest;
+import io.kvasir.proto.internal.v1.ReindexRequest;
+import io.kvasir.proto.internal.v1.TransactAction;
+import io.kvasir.proto.internal.v1.TransactRequest;
+import io.kvasir.proto.internal.v1.WriteRequest;
+import io.kvasir.routing.map.ClusterMap;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/// A short-lived set of partitions that acknowledged a write through this process. Followers learn
-/// of a commit with the leader's next message. Until then eventual reads prefer the leader, so that
-/// clients of one router see their writes without paying for a strong read.
+/// A record of what this process has written in the last two seconds, which decides whether an
+/// eventual read goes to the leader.
+///
+/// A follower learns of a commit only with the leader's next message. A client that writes an item
+/// and at once reads it from a follower would therefore often miss its write. Sending all reads of
+/// a written partition to the leader would prevent that, but a few writes per second would then
+/// leave the followers idle. So only the reads that a recent write can affect go to the leader.
+///
+/// A write sets two *marks*: one for its item collection, and one for its table in its partition.
+///
+/// - A get or a query of a table or a local index goes to the leader if both marks are set.
+/// - A scan, a read of a global index and a stream read can show any item of the table, so the
+///   table's mark is enough.
+///
+/// A mark is an expiry time in a fixed array, at the position of a hash. Memory is therefore
+/// constant, and no mark is lost before it expires. Marks that share a position only send more
+/// reads to the leader. When the writes overflow the array of item collections, the table's mark
+/// alone decides: all reads of that table in that partition go to the leader.
+///
+/// Marks need not follow a split or a merge. A read names the epoch of its partition, and a replica
+/// that has reached that epoch has applied all writes of the earlier ones.
+///
+/// Example: a client puts an order of customer 7. For two seconds, the leader serves gets and
+/// queries of that customer, and scans of the orders. Any replica serves those of customer 8.
 public final class RecentWrites {
     public static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final int PARTITIONS_MAX = 16_384;
 
-    private final ConcurrentHashMap<PartitionId, Long> until = new ConcurrentHashMap<>();
+    /// At 1,000 writes per second, 6% of the unwritten item collections share a mark that is set.
+    private static final int COLLECTION_MARKS = 1 << 15;
+
+    private static final int TABLE_MARKS = 1 << 13;
+    private static final int COLLECTION_BYTES = GlobalKey.KEYSPACE_BYTES + GlobalKey.HASH_BYTES;
+
+    /// 2^64 divided by the golden ratio. The high bits of a product with it depend on all bits of
+    /// the other factor.
+    private static final long SPREAD = 0x9E3779B97F4A7C15L;
+
+    private final AtomicLongArray collections = new AtomicLongArray(COLLECTION_MARKS);
+    private final AtomicLongArray tables = new AtomicLongArray(TABLE_MARKS);
+    private final Supplier<ClusterMap> map;
     private final LongSupplier nanoTime;
+    private final long originNanos;
 
-    RecentWrites(LongSupplier nanoTime) {
+    RecentWrites(Supplier<ClusterMap> map, LongSupplier nanoTime) {
+        this.map = map;
         this.nanoTime = nanoTime;
+        this.originNanos = nanoTime.getAsLong();
     }
 
-    void add(PartitionId partition) {
-        if (until.size() >= PARTITIONS_MAX) {
-            until.clear();
-        }
-        until.put(partition, nanoTime.getAsLong() + RECENT_NANOS);
+    /// Marks the items of a request to which a partition's leader has responded.
+    void add(PartitionId partition, Object request) {
+        long until = now() + RECENT_NANOS;
+        forEachKey(
+                request,
+                key -> {
+                    collections.set(collectionMark(key), until);
+                    tables.set(tableMark(partition.value(), RequestKeyspaces.ofKey(key)), until);
+                });
     }
 
-    boolean contains(PartitionId partition) {
-        @Nullable Long end = until.get(partition);
-        if (end != null && end - nanoTime.getAsLong() <= 0) {
-            until.remove(partition, end);
-            return false;
+    boolean affect(ReadRequest read) {
+        long partition = read.getPartition().getId();
+        long now = now();
+        if (read.hasRange()) {
+            return affect(partition, read.getRange(), now);
         }
-        return end != null;
+        for (ByteString key : read.getKeys().getKeysList()) {
+            if (collections.get(collectionMark(key)) > now
+                    && tables.get(tableMark(partition, RequestKeyspaces.ofKey(key))) > now) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean affect(ReadChangesRequest read) {
+        return tables.get(tableMark(read.getPartition().getId(), read.getKeyspace())) > now();
+    }
+
+    private boolean affect(long partition, RangeRead range, long now) {
+        int keyspace = RequestKeyspaces.ofKey(range.getStart());
+        int table =
+                map.get()
+                        .owner(new KeyspaceId(keyspace))
+                        .map(owner -> owner.keyspace().value())
+                        .orElse(keyspace);
+        return tables.get(tableMark(partition, table)) > now
+                && (table != keyspace
+                        || !isOneCollection(range)
+                        || collections.get(collectionMark(range.getStart())) > now);
+    }
+
+    private static boolean isOneCollection(RangeRead range) {
+        return range.getStart().size() >= COLLECTION_BYTES
+                && range.getEnd().startsWith(range.getStart().substring(0, COLLECTION_BYTES));
+    }
+
+    /// Never negative, so that a mark of 0 has expired.
+    private long now() {
+        return nanoTime.getAsLong() - originNanos;
+    }
+
+    private static int collectionMark(ByteString key) {
+        long hash = 0;
+        for (int i = 0; i < Math.min(key.size(), COLLECTION_BYTES); i++) {
+            hash = (hash + key.byteAt(i)) * SPREAD;
+        }
+        return position(hash, COLLECTION_MARKS);
+    }
+
+    private static int tableMark(long partition, int keyspace) {
+        return position((partition * SPREAD + keyspace) * SPREAD, TABLE_MARKS);
+    }
+
+    private static int position(long hash, int marks) {
+        return (int) Math.unsignedMultiplyHigh(hash, marks);
+    }
+
+    private static void forEachKey(Object request, Consumer<ByteString> key) {
+        switch (request) {
+            case WriteRequest write ->
+                    write.getOperationsList().forEach(each -> key.accept(each.getKey()));
+            case LoadRequest load ->
+                    load.getRecordsList().forEach(each -> key.accept(each.getKey()));
+            case ReindexRequest repair ->
+                    repair.getItemsList().forEach(each -> key.accept(each.getKey()));
+            case TransactRequest step -> {
+                // Only one kind of step is present. The lists of the others are empty.
+                step.getBegin().getKeysList().forEach(key);
+                forEachAction(step.getExecute().getActionsList(), key);
+                forEachAction(step.getPrepare().getActionsList(), key);
+                forEachAction(step.getCommit().getActionsList(), key);
+                forEachLock(step.getDecide().getLocksList(), key);
+                forEachLock(step.getResolve().getLocksList(), key);
+            }
+            default -> {}
+        }
+    }
+
+    private static void forEachAction(List<TransactAction> actions, Consumer<ByteString> key) {
+        actions.forEach(action -> key.accept(action.getOperation().getKey()));
+    }
+
+    private static void forEachLock(List<LockedKey> locks, Consumer<ByteString> key) {
+        locks.forEach(lock -> key.accept(lock.getKey()));
     }
 }

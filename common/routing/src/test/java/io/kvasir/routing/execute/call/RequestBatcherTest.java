@@ -447,7 +447,7 @@ class RequestBatcherTest {
 
     @Test
     void readsOfDifferentFreshnessOrProjectionAreOfDifferentKinds() {
-        ReadMerger merger = new ReadMerger();
+        ReadMerger merger = new ReadMerger(unwritten -> false);
         ReadRequest eventual = read("a").build();
         ReadRequest projected = read("a").build().toBuilder().setKeys(projected("a", "x")).build();
 
@@ -461,7 +461,7 @@ class RequestBatcherTest {
     @Test
     void eachReadGetsItsItemsAndTheLocksOnThem() {
         List<ReadRequest> requests = List.of(read("a", "b").build(), read("c").build());
-        ReadMerger merger = new ReadMerger();
+        ReadMerger merger = new ReadMerger(unwritten -> false);
         assertThat(merger.merged(requests).getKeys().getKeysList())
                 .extracting(ByteString::toStringUtf8)
                 .containsExactly("a", "b", "c");

@@ -38,7 +38,7 @@ class SettledKeysTest {
         shared.addItemsBuilder().setFound(true);
         shared.addPartialThrottlesBuilder().setAdmitted(1).getErrorBuilder();
         List<ReadResponse> parts =
-                new ReadMerger()
+                new ReadMerger(unwritten -> false)
                         .splitReply(List.of(request.build(), request.build()), shared.build());
 
         assertThat(parts).map(ReadResponse::getLocksCount).containsExactly(1, 0);

@@ -61,7 +61,7 @@ class SharedReadsTest {
             };
     private final RequestBatcher<ReadRequest, ReadResponse> batcher =
             new RequestBatcher<>(
-                    new ReadMerger(),
+                    new ReadMerger(unwritten -> false),
                     (_, request, _) -> {
                         sent.add(new Sent(request, stored(request), new CompletableFuture<>()));
                         return sent.getLast().reply();
