@@ -121,9 +121,16 @@ public final class StorageNode implements AutoCloseable {
             NodeDisk disk = new NodeDisk(runtime, space, probes, hooks);
             cluster = new ClusterView(runtime, hooks.wallClock());
             // These threads must outlive the replicas, which use them to fail writes at shutdown.
-            NetworkThreads network = parts.add(NetworkThreads.start());
+            NetworkThreads network = process.networkThreads(parts);
             host = new ReplicaHost(runtime, disk, cluster, heartbeats, faults, hooks);
-            server = new StorageServer(runtime, cluster, host, network, hooks.mergeSteps());
+            server =
+                    new StorageServer(
+                            runtime,
+                            cluster,
+                            host,
+                            network,
+                            process.inProcess(),
+                            hooks.mergeSteps());
             admin = parts.add(startAdmin(process));
             runtime.inspection().listensOn(config.host(), server.port(), admin.port());
             var diagnostics =

@@ -1,5 +1,6 @@
 package io.kvasir.node.app;
 
+import io.grpc.ServerInterceptor;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.service.DiskReads;
@@ -9,12 +10,14 @@ import io.kvasir.node.service.StorageService;
 import io.kvasir.node.service.TransferService;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.limit.MemoryLimit;
+import io.kvasir.runtime.rpc.InProcessPort;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Tracing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// A node's gRPC server, for the requests of routers and the snapshot transfers of other nodes.
 final class StorageServer {
@@ -29,11 +32,14 @@ final class StorageServer {
     private final Node node;
 
     /// Binds the storage port.
+    ///
+    /// @param inProcess serves the storage service to a router in this process
     StorageServer(
             NodeRuntime runtime,
             ClusterView cluster,
             ReplicaHost host,
             NetworkThreads network,
+            Optional<InProcessPort> inProcess,
             MergeSteps mergeSteps) {
         this.runtime = runtime;
         NodeConfig config = runtime.config();
@@ -48,24 +54,30 @@ final class StorageServer {
         StorageService storage = newService(cluster, host, network);
         var tracing =
                 Tracing.start(config.tracing(), "node", config.id().value()).map(runtime::own);
+        List<ServerInterceptor> interceptors = List.copyOf(GrpcTracing.of(tracing));
         rpc =
                 RpcServer.start(
                         network,
                         config.bind(),
                         runtime.port(STORAGE_PORT, config.storagePort()),
                         List.of(storage, transfers, runtime.inspection()),
-                        List.copyOf(GrpcTracing.of(tracing)),
+                        interceptors,
                         StorageService.NEVER_BLOCKING,
                         Duration.ZERO,
                         runtime.tls().grpc());
         runtime.own(rpc);
+        String address = config.host() + ":" + rpc.port();
+        inProcess
+                .map(port ->
+                        port.serve(address, storage, interceptors, StorageService.NEVER_BLOCKING))
+                .ifPresent(runtime::own);
         runtime.own(storage::closePipelines);
         runtime.directory().remember(STORAGE_PORT, rpc.port());
         node =
                 new Node(
                         config.id(),
                         runtime.self().storage(),
-                        config.host() + ":" + rpc.port(),
+                        address,
                         host.raftAddress(),
                         config.zone());
     }

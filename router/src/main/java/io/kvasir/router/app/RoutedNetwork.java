@@ -1,10 +1,12 @@
 package io.kvasir.router.app;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.node.Network;
+import io.kvasir.runtime.rpc.InProcessPort;
 import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Trace;
@@ -15,14 +17,26 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /// The routing core's network, which runs on the same event loops that serve the router's clients.
+///
+/// @param inProcess the port of the node in this process, if there is one
 record RoutedNetwork(
-        NetworkThreads threads, ChannelCredentials credentials, Optional<Tracing> tracing)
+        NetworkThreads threads,
+        Optional<InProcessPort> inProcess,
+        ChannelCredentials credentials,
+        Optional<Tracing> tracing)
         implements Network {
     @Override
     public ManagedChannel connect(String address) {
-        return threads.connect(() ->
-                RoutingCore.channel(address, credentials)
-                        .intercept(List.copyOf(GrpcTracing.of(tracing))));
+        List<ClientInterceptor> interceptors = List.copyOf(GrpcTracing.of(tracing));
+        return isLocal(address)
+                ? inProcess.orElseThrow().connect(interceptors)
+                : threads.connect(
+                        () -> RoutingCore.channel(address, credentials).intercept(interceptors));
+    }
+
+    @Override
+    public boolean isLocal(String address) {
+        return inProcess.filter(port -> port.isAt(address)).isPresent();
     }
 
     @Override

@@ -198,8 +198,9 @@ public final class Router implements AutoCloseable {
                 local.security().overridable().map(_ -> new RouterClusterConfig(local, tls, parts));
         RouterConfig config = held.map(RouterClusterConfig::config).orElse(local);
         var tracing = Tracing.start(config.tracing(), "router", config.name()).map(parts::add);
-        NetworkThreads network = parts.add(NetworkThreads.start());
-        RoutedNetwork routed = new RoutedNetwork(network, tls.credentials(), tracing);
+        NetworkThreads network = host.networkThreads(parts);
+        RoutedNetwork routed =
+                new RoutedNetwork(network, host.inProcess(), tls.credentials(), tracing);
         RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
         MemoryLimit bodies = MemoryLimit.ofHeap(DynamoDbEndpoint.BODY_BYTES_MAX);
         RequestLimit limit = limit(config, bodies, network, metrics, slow);

@@ -1,18 +1,26 @@
 package io.kvasir.runtime.http;
 
+import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.rpc.InProcessPort;
+import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.tls.MemberTls;
 import io.kvasir.runtime.tls.PortTls;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The process around a server. A separate server has its own certificates and HTTP port, while
-/// those of `kvasir start` share their machine's.
+/// The process around a server. A separate server has its own certificates, HTTP port and event
+/// loops, while those of `kvasir start` share their machine's.
 public interface ServerHost {
     ServerHost SEPARATE =
             new ServerHost() {
                 @Override
                 public Optional<MemberTls> memberTls() {
+                    return Optional.empty();
+                }
+
+                @Override
+                public Optional<InProcessPort> inProcess() {
                     return Optional.empty();
                 }
 
@@ -40,6 +48,17 @@ public interface ServerHost {
 
     /// Empty if the server's TLS settings apply.
     Optional<MemberTls> memberTls();
+
+    /// The port on which the router calls the node, with the event loops of both. Empty for a
+    /// separate server.
+    Optional<InProcessPort> inProcess();
+
+    /// Returns the shared event loops, or starts some that close with `parts`.
+    default NetworkThreads networkThreads(Closing parts) {
+        return inProcess()
+                .map(InProcessPort::threads)
+                .orElseGet(() -> parts.add(NetworkThreads.start()));
+    }
 
     /// Publishes the server's metrics, readiness and pages, as [AdminServer] does.
     HttpPort serve(

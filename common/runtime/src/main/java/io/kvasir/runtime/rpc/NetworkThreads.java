@@ -124,12 +124,16 @@ public final class NetworkThreads implements AutoCloseable {
     /// @param channel supplies a new builder for each connection
     public ManagedChannel connect(Supplier<NettyChannelBuilder> channel) {
         List<ManagedChannel> channels =
-                each.stream()
-                        .limit(connections())
+                connectionThreads().stream()
                         .map(thread ->
                                 channel.get().eventLoopGroup(thread).channelType(connected).build())
                         .toList();
         return new ChannelPerThread(channels, () -> channels.get(connection()));
+    }
+
+    /// The thread of each connection of a channel.
+    List<EventLoop> connectionThreads() {
+        return each.subList(0, connections());
     }
 
     /// The number of connections of each channel.

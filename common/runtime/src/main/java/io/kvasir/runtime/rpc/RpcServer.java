@@ -26,7 +26,7 @@ public final class RpcServer implements AutoCloseable {
 
     /// gRPC rejects a longer message with the same status as throttling. Slightly oversized
     /// messages are therefore let through, so that services can return a clear error.
-    private static final int RECEIVED_BYTES_MAX = 2 * MESSAGE_BYTES_MAX;
+    static final int RECEIVED_BYTES_MAX = 2 * MESSAGE_BYTES_MAX;
 
     private static final int CONCURRENT_CALLS_PER_CONNECTION_MAX = 4096;
     private static final long CLOSE_SECONDS_MAX = 5;

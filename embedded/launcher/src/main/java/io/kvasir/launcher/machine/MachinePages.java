@@ -3,6 +3,7 @@ package io.kvasir.launcher.machine;
 import io.kvasir.model.Bytes;
 import io.kvasir.runtime.http.Page;
 import io.kvasir.runtime.http.ServerHost;
+import io.kvasir.runtime.rpc.InProcessPort;
 import io.kvasir.runtime.tls.MemberTls;
 import io.kvasir.runtime.tls.PortTls;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -47,11 +48,16 @@ final class MachinePages {
         parts.put(Part.AGENT, new Served(agent, Optional::empty, Page.Source.NONE));
     }
 
-    ServerHost host(Part part, MemberTls shared, int sharedPort) {
+    ServerHost host(Part part, MemberTls shared, InProcessPort inProcess, int sharedPort) {
         return new ServerHost() {
             @Override
             public Optional<MemberTls> memberTls() {
                 return Optional.of(shared);
+            }
+
+            @Override
+            public Optional<InProcessPort> inProcess() {
+                return Optional.of(inProcess);
             }
 
             @Override

@@ -22,6 +22,8 @@ import io.kvasir.runtime.http.DiskSpace;
 import io.kvasir.runtime.http.ServerHost;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
+import io.kvasir.runtime.rpc.InProcessPort;
+import io.kvasir.runtime.rpc.NetworkThreads;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.tls.MemberTls;
 import io.kvasir.runtime.tls.ServerTls;
@@ -53,6 +55,7 @@ public final class RunningMachine implements AutoCloseable {
     private final Closing parts;
     private final String id;
     private final MemberTls tls;
+    private final InProcessPort inProcess;
     private final MachinePages pages;
     private final Agent agent;
     private final CountDownLatch registered = new CountDownLatch(1);
@@ -96,6 +99,7 @@ public final class RunningMachine implements AutoCloseable {
         this.parts = parts;
         id = directory.self().getId();
         tls = new MemberTls(parts.add(TlsMaterial.loadIgnoringDates(directory.tls())));
+        inProcess = new InProcessPort(parts.add(NetworkThreads.start()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         meters.config().commonTags("component", "agent", "instance_name", id);
         TlsConfig required =
@@ -234,7 +238,7 @@ public final class RunningMachine implements AutoCloseable {
     }
 
     private ServerHost host(Part part) {
-        return pages.host(part, tls, settings.port(Port.HTTP));
+        return pages.host(part, tls, inProcess, settings.port(Port.HTTP));
     }
 
     public String id() {

@@ -168,7 +168,7 @@ class MachineRulesTest {
     @Test
     void listsEachMetricOnceWithTheSamplesOfAllServers() {
         MachinePages pages = new MachinePages(Metrics.registry("agent", "a"), _ -> false);
-        pages.host(MachinePages.Part.NODE, null, 1)
+        pages.host(MachinePages.Part.NODE, null, null, 1)
                 .serve(
                         "",
                         0,
