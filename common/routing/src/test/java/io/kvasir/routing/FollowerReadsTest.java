@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.proto.internal.v1.ReadResponse;
@@ -30,6 +31,7 @@ import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.TransactWrite;
+import io.kvasir.routing.session.SessionToken;
 import io.kvasir.testkit.cluster.FakeCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +132,19 @@ class FollowerReadsTest {
         List.of(get("b"), batchGet("b", "c"), query("b")).forEach(this::assertSpread);
         nanos.incrementAndGet();
         affected.forEach(this::assertSpread);
+    }
+
+    @Test
+    void aSessionReadDoesNotWaitOnAFollowerAfterAWriteOfAnotherItem() {
+        SessionToken session = SessionToken.of(new PartitionId(1), Epoch.FIRST, 77);
+        GetItem read =
+                new GetItem(
+                        FakeCluster.TABLE.name(),
+                        key("b", 1),
+                        ReadOptions.EVENTUAL.withSession(session));
+        assertSpread(read);
+        write("a");
+        assertOnLeader(read);
     }
 
     @Test

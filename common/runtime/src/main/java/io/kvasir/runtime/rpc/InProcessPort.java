@@ -147,7 +147,7 @@ public final class InProcessPort {
                     }
                 }
 
-                /// A service learns that its call has ended early as on a network port.
+                // As on a network port, the service sees a rejected call as cancelled.
                 @Override
                 public void onComplete() {
                     if (rejected) {

@@ -36,6 +36,9 @@ import java.util.function.Supplier;
 /// - A scan, a read of a global index and a stream read can show any item of the table, so the
 ///   table's mark is enough.
 ///
+/// A third mark, for the whole partition, decides for session reads. On a follower they would wait
+/// for the session's last write, whichever item that changed.
+///
 /// A mark is an expiry time in a fixed array, at the position of a hash. Memory is therefore
 /// constant, and no mark is lost before it expires. Marks that share a position only send more
 /// reads to the leader. When the writes overflow the array of item collections, the table's mark
@@ -74,6 +77,7 @@ public final class RecentWrites {
     /// Marks the items of a request to which a partition's leader has responded.
     void add(PartitionId partition, Object request) {
         long until = now() + RECENT_NANOS;
+        tables.set(partitionMark(partition.value()), until);
         forEachKey(
                 request,
                 key -> {
@@ -85,6 +89,9 @@ public final class RecentWrites {
     boolean affect(ReadRequest read) {
         long partition = read.getPartition().getId();
         long now = now();
+        if (read.getAppliedIndexMin() > 0) {
+            return tables.get(partitionMark(partition)) > now;
+        }
         if (read.hasRange()) {
             return affect(partition, read.getRange(), now);
         }
@@ -134,6 +141,10 @@ public final class RecentWrites {
 
     private static int tableMark(long partition, int keyspace) {
         return position((partition * SPREAD + keyspace) * SPREAD, TABLE_MARKS);
+    }
+
+    private static int partitionMark(long partition) {
+        return tableMark(partition, RequestKeyspaces.NONE);
     }
 
     private static int position(long hash, int marks) {
