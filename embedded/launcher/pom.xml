@@ -16,5 +16,8 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId></dependency>
     <!-- Only for `kvasir start`, so not among the separate servers' jars. -->
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>provided</scope></dependency>
+    <!-- BoringSSL. Not in a module that applications can depend on: their own gRPC and Netty would switch to it. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
   </dependencies>
 </project>

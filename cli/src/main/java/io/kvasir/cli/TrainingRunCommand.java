@@ -58,6 +58,7 @@ public final class TrainingRunCommand implements Callable<Integer> {
                     "-XX:TieredStopAtLevel=1",
                     "-Dio.netty.transport.noNative=true",
                     "-Dio.netty.jfr.enabled=false",
+                    "-Dio.netty.handler.ssl.noOpenSsl=true",
                     // With profiles, every command would compile everything that the training run
                     // did.
                     "-XX:+IgnoreUnrecognizedVMOptions",

@@ -50,6 +50,7 @@ import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.time.Timers;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
+import io.kvasir.runtime.tls.TlsProvider;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -241,6 +242,7 @@ public final class ControlPlane implements AutoCloseable {
                         new PeerTls(
                                 material.keyManager(),
                                 tls.memberTrust(),
+                                tls.betweenServers() == TlsProvider.BORINGSSL,
                                 tls.mode().dialsTls(),
                                 tls.mode() == TlsMode.REQUIRE,
                                 tls.raft()::addPlain,

@@ -29,6 +29,7 @@ import io.kvasir.replication.ratis.transport.PeerTls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
+import io.kvasir.runtime.tls.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -142,6 +143,7 @@ final class ReplicaHost {
                         new PeerTls(
                                 material.keyManager(),
                                 tls.memberTrust(),
+                                tls.betweenServers() == TlsProvider.BORINGSSL,
                                 tls.mode().dialsTls(),
                                 tls.mode() == TlsMode.REQUIRE,
                                 tls.raft()::addPlain,

@@ -1,6 +1,7 @@
 package io.kvasir.router.region;
 
 import com.google.common.base.Throwables;
+import io.grpc.ChannelCredentials;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -30,6 +31,7 @@ import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.routing.rpc.UnaryCall;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.TlsProvider;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,12 +69,16 @@ final class GrpcPeer implements Peer, AutoCloseable {
             channels.add(
                     RoutingCore.channel(
                                     router,
-                                    tls.map(TlsMaterial::credentials)
-                                            .orElse(TlsMaterial.PLAIN_TEXT))
+                                    tls.map(GrpcPeer::credentials).orElse(TlsMaterial.PLAIN_TEXT))
                             .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                             .build());
         }
         current = new AtomicInteger(ThreadLocalRandom.current().nextInt(channels.size()));
+    }
+
+    /// The other region's key may be of a type that only the JDK can verify.
+    private static ChannelCredentials credentials(TlsMaterial tls) {
+        return TlsProvider.JDK.credentials(tls.keyManager(), tls.trustManager());
     }
 
     private static String authorization(Path file) {

@@ -1,5 +1,7 @@
 package io.kvasir.runtime.tls;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -13,13 +15,16 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 
 /// A port that distinguishes TLS from plain text by the first byte of each connection.
 ///
@@ -27,7 +32,8 @@ import java.util.Optional;
 /// @param checksRoles whether gRPC calls are subject to `RoleRules`
 /// @param members tracks the connections, if only members may keep one
 record DetectingPort(
-        SslContext ssl,
+        PortContexts contexts,
+        HandshakeThreads handshakes,
         boolean required,
         boolean checksRoles,
         PortConnections connections,
@@ -78,7 +84,8 @@ record DetectingPort(
     private abstract class Detector extends ByteToMessageDecoder {
         private boolean rejected;
 
-        /// Adds the handlers that take this one's place.
+        /// Adds the handlers that take this one's place, except that of TLS, which will precede
+        /// them.
         abstract void accept(ChannelHandlerContext context, boolean secure);
 
         abstract void reject(ChannelHandlerContext context);
@@ -91,8 +98,8 @@ record DetectingPort(
             } else if (in.getByte(in.readerIndex()) == HANDSHAKE) {
                 accept(context, true);
                 var _ =
-                        context.pipeline()
-                                .get(SslHandler.class)
+                        handshakes
+                                .addAfter(context, contexts.current())
                                 .handshakeFuture()
                                 .addListener(done -> {
                                     if (!done.isSuccess()) {
@@ -118,11 +125,7 @@ record DetectingPort(
 
     private final class HttpDetector extends Detector {
         @Override
-        void accept(ChannelHandlerContext context, boolean secure) {
-            if (secure) {
-                context.pipeline().addAfter(context.name(), null, ssl.newHandler(context.alloc()));
-            }
-        }
+        void accept(ChannelHandlerContext context, boolean secure) {}
 
         @Override
         void reject(ChannelHandlerContext context) {
@@ -150,12 +153,11 @@ record DetectingPort(
 
         @Override
         void accept(ChannelHandlerContext context, boolean secure) {
-            InternalProtocolNegotiator.ProtocolNegotiator negotiator =
-                    secure
-                            ? InternalProtocolNegotiators.serverTls(ssl)
-                            : InternalProtocolNegotiators.serverPlaintext();
-            context.pipeline().addAfter(context.name(), null, negotiator.newHandler(grpc));
-            context.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
+            if (secure) {
+                context.pipeline().addAfter(context.name(), null, new GrpcAfterHandshake(grpc));
+            } else {
+                startGrpc(context, grpc, Attributes.EMPTY);
+            }
         }
 
         @Override
@@ -164,5 +166,50 @@ record DetectingPort(
                     context.writeAndFlush(Unpooled.wrappedBuffer(ALERT))
                             .addListener(ChannelFutureListener.CLOSE);
         }
+    }
+
+    /// Replaces gRPC's own TLS negotiator, which runs handshakes only on the network threads.
+    private static final class GrpcAfterHandshake extends ChannelInboundHandlerAdapter {
+        private final GrpcHttp2ConnectionHandler grpc;
+
+        GrpcAfterHandshake(GrpcHttp2ConnectionHandler grpc) {
+            this.grpc = grpc;
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (!(event instanceof SslHandshakeCompletionEvent handshake)) {
+                context.fireUserEventTriggered(event);
+                return;
+            }
+            SslHandler tls = context.pipeline().get(SslHandler.class);
+            if (!handshake.isSuccess()) {
+                context.fireExceptionCaught(handshake.cause());
+            } else if (ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol())) {
+                startGrpc(
+                        context,
+                        grpc,
+                        Attributes.newBuilder()
+                                .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
+                                .build());
+                context.pipeline().remove(this);
+            } else {
+                context.fireExceptionCaught(new SSLException("the client does not offer HTTP/2"));
+            }
+        }
+    }
+
+    /// Hands a connection to gRPC, which sees decrypted bytes. Only the session among a call's
+    /// attributes shows that it uses TLS: its security level is always `NONE`.
+    private static void startGrpc(
+            ChannelHandlerContext context, GrpcHttp2ConnectionHandler grpc, Attributes attributes) {
+        context.pipeline()
+                .addAfter(
+                        context.name(),
+                        null,
+                        InternalProtocolNegotiators.serverPlaintext().newHandler(grpc));
+        context.fireUserEventTriggered(
+                InternalProtocolNegotiationEvent.withAttributes(
+                        InternalProtocolNegotiationEvent.getDefault(), attributes));
     }
 }

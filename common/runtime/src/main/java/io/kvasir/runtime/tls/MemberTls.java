@@ -2,7 +2,6 @@ package io.kvasir.runtime.tls;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
-import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyChannelCredentials;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -25,18 +24,26 @@ public final class MemberTls {
     private record Connection(ByteString key, Runnable close) {}
 
     private final TlsMaterial material;
+    private final TlsProvider provider;
     private final PinnedKeys members = new PinnedKeys();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final InternalProtocolNegotiator.ClientFactory dialer;
 
     public MemberTls(TlsMaterial material) {
+        this(material, TlsProvider.BORINGSSL);
+    }
+
+    MemberTls(TlsMaterial material, TlsProvider preferred) {
         this.material = material;
+        provider = preferred.orFallback(material.chain().getFirst().getPublicKey());
         dialer =
                 InternalNettyChannelCredentials.toNegotiator(
-                        TlsChannelCredentials.newBuilder()
-                                .keyManager(material.keyManager())
-                                .trustManager(members)
-                                .build());
+                        provider.credentials(material.keyManager(), members));
+    }
+
+    /// A machine's key never changes, and all members' keys are of the same type.
+    TlsProvider provider() {
+        return provider;
     }
 
     public TlsMaterial material() {

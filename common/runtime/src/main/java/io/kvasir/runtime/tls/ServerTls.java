@@ -19,7 +19,6 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -32,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -48,6 +46,7 @@ public final class ServerTls implements AutoCloseable {
     private static final double SECONDS_PER_DAY = 86_400;
 
     /// A resumed session skips certificate checks. This is the minimum, since 0 means no limit.
+    /// BoringSSL ignores it in TLS 1.3, but serves only [MemberTls], which checks each connection.
     private static final long MUTUAL_SESSION_SECONDS = 1;
 
     /// A certificate is near its expiry within this time, and within a part of its lifetime.
@@ -63,13 +62,19 @@ public final class ServerTls implements AutoCloseable {
     private final Role role;
     private final MeterRegistry registry;
     private final Optional<MemberTls> members;
+    private final TlsProvider preferred;
     private final Optional<TlsMaterial> own;
     private final Optional<TlsMaterial> forClients;
     private final Map<String, PortConnections> ports = new ConcurrentHashMap<>();
 
     private ServerTls(
-            TlsConfig config, Role role, MeterRegistry registry, Optional<MemberTls> members) {
+            TlsConfig config,
+            Role role,
+            MeterRegistry registry,
+            Optional<MemberTls> members,
+            TlsProvider preferred) {
         this.members = members;
+        this.preferred = preferred;
         this.config = config;
         this.role = role;
         this.registry = registry;
@@ -110,7 +115,18 @@ public final class ServerTls implements AutoCloseable {
             String host,
             MeterRegistry registry,
             Optional<MemberTls> members) {
-        ServerTls tls = new ServerTls(config, role, registry, members);
+        return start(config, role, host, registry, members, TlsProvider.BORINGSSL);
+    }
+
+    /// @param preferred for the ports that do not verify their callers' certificates
+    static ServerTls start(
+            TlsConfig config,
+            Role role,
+            String host,
+            MeterRegistry registry,
+            Optional<MemberTls> members,
+            TlsProvider preferred) {
+        ServerTls tls = new ServerTls(config, role, registry, members, preferred);
         tls.bindMetrics();
         // A router's clients may use any name, such as that of a load balancer.
         tls.keepNames(role == Role.MEMBER ? List.of(host) : List.of());
@@ -315,7 +331,14 @@ public final class ServerTls implements AutoCloseable {
         if (members.isPresent()) {
             return members.get().credentials();
         }
-        return mode().dialsTls() ? own.orElseThrow().memberCredentials() : TlsMaterial.PLAIN_TEXT;
+        return mode().dialsTls()
+                ? betweenServers().credentials(own.orElseThrow().keyManager(), memberTrust())
+                : TlsMaterial.PLAIN_TEXT;
+    }
+
+    /// The provider of mutual TLS. The keys of a separate server's peers may be of any type.
+    public TlsProvider betweenServers() {
+        return members.map(MemberTls::provider).orElse(TlsProvider.JDK);
     }
 
     /// The gRPC port. A member's requires client certificates and checks their roles; a router's
@@ -337,7 +360,7 @@ public final class ServerTls implements AutoCloseable {
         return port("http", config.httpMode(), own.or(() -> forClients), HTTP_1);
     }
 
-    /// The trust manager for the peers of a Raft port.
+    /// The trust manager that accepts only nodes and control planes.
     public X509ExtendedTrustManager memberTrust() {
         return members.map(MemberTls::trustManager)
                 .orElseGet(() -> own.orElseThrow().trustManager(Role.MEMBER));
@@ -364,33 +387,37 @@ public final class ServerTls implements AutoCloseable {
         if (mode == TlsMode.OFF) {
             return PortTls.OFF;
         }
-        SslContextBuilder ssl =
-                SslContextBuilder.forServer(material.orElseThrow().keyManager())
-                        .protocols("TLSv1.3", "TLSv1.2")
-                        .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
-                        .applicationProtocolConfig(
-                                new ApplicationProtocolConfig(
-                                        Protocol.ALPN,
-                                        SelectorFailureBehavior.NO_ADVERTISE,
-                                        SelectedListenerFailureBehavior.ACCEPT,
-                                        protocols));
         boolean mutual = role == Role.MEMBER && name.equals(GRPC);
+        PortContexts contexts =
+                new PortContexts(
+                        name,
+                        material.orElseThrow(),
+                        mutual ? betweenServers() : preferred,
+                        ssl -> configure(ssl, mutual, protocols));
+        return new DetectingPort(
+                contexts,
+                new HandshakeThreads(name),
+                mode == TlsMode.REQUIRE,
+                mutual,
+                connections(name),
+                members.filter(_ -> mutual));
+    }
+
+    private void configure(SslContextBuilder ssl, boolean mutual, String... protocols) {
+        ssl.protocols("TLSv1.3", "TLSv1.2")
+                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .applicationProtocolConfig(
+                        new ApplicationProtocolConfig(
+                                Protocol.ALPN,
+                                SelectorFailureBehavior.NO_ADVERTISE,
+                                SelectedListenerFailureBehavior.ACCEPT,
+                                protocols));
         if (mutual) {
             ssl.clientAuth(ClientAuth.REQUIRE)
                     .trustManager(
                             members.map(MemberTls::trustManager)
-                                    .orElseGet(material.orElseThrow()::trustManager))
+                                    .orElseGet(own.orElseThrow()::trustManager))
                     .sessionTimeout(MUTUAL_SESSION_SECONDS);
-        }
-        try {
-            return new DetectingPort(
-                    ssl.build(),
-                    mode == TlsMode.REQUIRE,
-                    mutual,
-                    connections(name),
-                    members.filter(_ -> mutual));
-        } catch (SSLException e) {
-            throw new UncheckedIOException("cannot set up TLS for the " + name + " port", e);
         }
     }
 

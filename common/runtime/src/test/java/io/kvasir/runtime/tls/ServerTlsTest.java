@@ -8,7 +8,6 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
@@ -83,7 +82,7 @@ class ServerTlsTest {
 
         assertThat(serves(TlsMaterial.PLAIN_TEXT)).isEqualTo(plain);
         assertThat(serves(load(own).memberCredentials())).isEqualTo(secure);
-        assertThat(tls.credentials() instanceof TlsChannelCredentials).isEqualTo(dialsTls);
+        assertThat(tls.credentials().equals(TlsMaterial.PLAIN_TEXT)).isEqualTo(!dialsTls);
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.SingleThreadEventLoop;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.DelegatingSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
@@ -32,7 +33,11 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     private static final byte HANDSHAKE = 22;
 
     /// A resumed session skips certificate checks. This is the minimum, since 0 means no limit.
+    /// BoringSSL ignores it.
     private static final int SESSION_SECONDS = 1;
+
+    /// BoringSSL's client receives more session tickets than it uses.
+    private static final int CLIENT_SESSIONS_MAX = 256;
 
     private final PeerTls tls;
     private final SslContext ssl;
@@ -43,13 +48,15 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         ssl.sessionContext().setSessionTimeout(SESSION_SECONDS);
     }
 
-    /// Selects the JDK's TLS, so that all ports support the same keys and platforms.
     private static GrpcTlsConfig ratisConfig(PeerTls tls) {
         return GrpcTlsConfig.newBuilder()
                 .setKeyManager(tls.key())
                 .setTrustManager(tls.trust())
                 .setMutualTls(true)
-                .setSslProvider(SslProvider.JDK)
+                .setSslProvider(
+                        tls.prefersBoringSsl() && OpenSsl.isAvailable()
+                                ? SslProvider.OPENSSL
+                                : SslProvider.JDK)
                 .setProtocols("TLSv1.3")
                 .build();
     }
@@ -85,7 +92,9 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     /// The TLS of outgoing connections, which reports each once its handshake has ended.
     SslContext outgoing() {
-        return new DelegatingSslContext(GrpcUtil.buildSslContextForClient(ratisConfig(tls))) {
+        SslContext client = GrpcUtil.buildSslContextForClient(ratisConfig(tls));
+        client.sessionContext().setSessionCacheSize(CLIENT_SESSIONS_MAX);
+        return new DelegatingSslContext(client) {
             @Override
             protected void initEngine(SSLEngine engine) {
                 // Ratis hides its channels, but gRPC creates each engine on its channel's thread.

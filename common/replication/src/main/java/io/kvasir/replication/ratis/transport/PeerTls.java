@@ -11,6 +11,9 @@ import javax.net.ssl.TrustManager;
 /// The mutual TLS of a Raft port and of its connections to peers.
 ///
 /// @param trust decides who is a peer; a peer may call everything
+/// @param prefersBoringSsl whether to use Ratis's copy of BoringSSL if it loads. That needs keys
+///   that it supports on all peers, and `sessions` must check each peer, because sessions last for
+///   days
 /// @param dials whether outgoing connections use TLS
 /// @param required whether incoming plain text is rejected
 /// @param plainConnections receives 1 when a plain-text connection opens, and -1 when it closes
@@ -20,6 +23,7 @@ import javax.net.ssl.TrustManager;
 public record PeerTls(
         KeyManager key,
         TrustManager trust,
+        boolean prefersBoringSsl,
         boolean dials,
         boolean required,
         IntConsumer plainConnections,
