@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -147,7 +148,7 @@ class HandshakeThreadsTest {
         engine.setUseClientMode(true);
         ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         engine.wrap(ByteBuffer.allocate(0), hello);
-        Socket socket = opened.add(new Socket(HOST, port));
+        Socket socket = opened.add(new Socket(InetAddress.ofLiteral(HOST), port));
         socket.setSoTimeout((int) TIMEOUT.toMillis());
         socket.getOutputStream().write(hello.array(), 0, hello.position());
         return socket;
@@ -155,7 +156,7 @@ class HandshakeThreadsTest {
 
     /// Completes once the server has echoed a byte.
     private Future<Socket> connect() throws Exception {
-        Socket socket = opened.add(new Socket(HOST, port));
+        Socket socket = opened.add(new Socket(InetAddress.ofLiteral(HOST), port));
         socket.setSoTimeout((int) TIMEOUT.toMillis());
         Socket secure = client().getSocketFactory().createSocket(socket, HOST, port, true);
         FutureTask<Socket> connected = new FutureTask<>(() -> echo(secure));

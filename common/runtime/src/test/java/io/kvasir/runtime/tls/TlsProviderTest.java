@@ -26,6 +26,7 @@ import io.kvasir.runtime.rpc.RpcServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -216,7 +217,7 @@ class TlsProviderTest {
         ByteBuffer request = ByteBuffer.wrap(healthCheck());
         ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
         ByteBuffer plain = ByteBuffer.allocate(BUFFER_BYTES);
-        try (Socket socket = new Socket(HOST, server.port())) {
+        try (Socket socket = new Socket(InetAddress.ofLiteral(HOST), server.port())) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             engine.beginHandshake();
             while (!new String(plain.array(), 0, plain.position(), StandardCharsets.ISO_8859_1)
