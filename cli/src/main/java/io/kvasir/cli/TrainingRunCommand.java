@@ -58,6 +58,7 @@ public final class TrainingRunCommand implements Callable<Integer> {
                     "-XX:TieredStopAtLevel=1",
                     "-Dio.netty.transport.noNative=true",
                     "-Dio.netty.jfr.enabled=false",
+                    "-Dio.netty.handler.ssl.noOpenSsl=true",
                     // Record no method profiles. With them, every short command would compile all
                     // the methods that the training run compiled.
                     "-XX:+IgnoreUnrecognizedVMOptions",
