@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 /// - A later step goes to the front, and is never rejected. Otherwise every handshake would wait
 ///   twice under overload, and could time out after most of its work was done.
 ///
+/// After a HelloRetryRequest, BoringSSL offers no further step, and computes on the network thread.
+///
 /// Each port has its own threads, so a storm of clients delays neither members nor health checks.
 /// Idle threads end, so there is nothing to close.
 final class HandshakeThreads {
