@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 ///   before it has cost anything.
 /// - A later step goes to the front, and is never rejected. Otherwise every handshake would wait
 ///   twice under overload, and could time out after most of its work was done.
+/// - The steps of a TLS 1.2 renegotiation stay on the network thread. They have no timeout, so at
+///   the front of the queue they could keep all new connections out.
 ///
 /// Each port has its own threads, so a storm of clients delays neither members nor health checks.
 /// Idle threads end, so there is nothing to close.
@@ -87,6 +89,7 @@ final class HandshakeThreads {
     SslHandler addAfter(ChannelHandlerContext context, SslContext ssl) {
         Handshake handshake = new Handshake();
         SslHandler handler = ssl.newHandler(context.alloc(), handshake);
+        var _ = handler.handshakeFuture().addListener(_ -> handshake.ended = true);
         context.pipeline()
                 .addAfter(context.name(), null, handler)
                 .addAfter(context.name(), null, handshake);
@@ -100,11 +103,16 @@ final class HandshakeThreads {
     /// The executor of one connection's steps, and the limit on its input until the first runs.
     private final class Handshake extends ChannelInboundHandlerAdapter implements Executor {
         private volatile boolean started;
+        private boolean ended;
         private boolean queued;
         private long bufferedBytes;
 
         @Override
         public void execute(Runnable step) {
+            if (ended) {
+                step.run();
+                return;
+            }
             queued = true;
             threads.execute(
                     started

@@ -1,5 +1,6 @@
 package io.kvasir.runtime.tls;
 
+import javax.net.ssl.SSLSocket;
 import static io.kvasir.runtime.tls.TestKeys.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -101,6 +102,21 @@ class HandshakeThreadsTest {
                                     .allMatch(each ->
                                             ((ReferenceCounted) each.engine()).refCnt() == 0));
         }
+    }
+
+    @Test
+    void renegotiatesWithoutTheHandshakeThreads() throws Exception {
+        start(TlsProvider.JDK);
+        protocol = "TLSv1.2";
+        permits.release();
+        SSLSocket established = (SSLSocket) connect().get();
+        sendHello();
+        await().atMost(TIMEOUT).until(permits::hasQueuedThreads);
+
+        established.startHandshake();
+
+        echo(established);
+        assertThat(handshakes.waiting()).isZero();
     }
 
     /// Without a client certificate, only the JDK has a second step, and only in TLS 1.2.
