@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 ///   before it has cost anything.
 /// - A later step goes to the front, and is never rejected. Otherwise every handshake would wait
 ///   twice under overload, and could time out after most of its work was done.
+/// - The steps of a TLS 1.2 renegotiation stay on the network thread. They have no timeout, so at
+///   the front of the queue they could keep all new connections out.
 ///
 /// After a HelloRetryRequest, BoringSSL offers no further step, and computes on the network thread.
 ///
@@ -89,6 +91,7 @@ final class HandshakeThreads {
     SslHandler addAfter(ChannelHandlerContext context, SslContext ssl) {
         Handshake handshake = new Handshake();
         SslHandler handler = ssl.newHandler(context.alloc(), handshake);
+        var _ = handler.handshakeFuture().addListener(_ -> handshake.ended = true);
         context.pipeline()
                 .addAfter(context.name(), null, handler)
                 .addAfter(context.name(), null, handshake);
@@ -102,11 +105,16 @@ final class HandshakeThreads {
     /// The executor of one connection's steps, and the limit on its input until the first runs.
     private final class Handshake extends ChannelInboundHandlerAdapter implements Executor {
         private volatile boolean started;
+        private boolean ended;
         private boolean queued;
         private long bufferedBytes;
 
         @Override
         public void execute(Runnable step) {
+            if (ended) {
+                step.run();
+                return;
+            }
             queued = true;
             threads.execute(
                     started
