@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.health.Warning;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,8 +24,8 @@ class TroubleshootingDocumentTest {
     private static final List<List<String>> ROWS =
             Markdown.of(Repository.ROOT.resolve("docs/TROUBLESHOOTING.md")).rows();
 
-    private static SortedSet<String> codesInSources() {
-        SortedSet<String> codes = new TreeSet<>();
+    private static NavigableSet<String> codesInSources() {
+        NavigableSet<String> codes = new TreeSet<>();
         Stream.of(Warning.values()).map(Warning::code).forEach(codes::add);
         Repository.files(".java").stream()
                 .filter(file -> file.toString().contains("/src/main/"))
