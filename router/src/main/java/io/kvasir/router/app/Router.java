@@ -250,9 +250,10 @@ public final class Router implements AutoCloseable {
 
         core.connect(shared.tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, host, own, console, parts);
+        // Before the readiness check, which must not pass while a client's port is closed.
+        HttpServer dynamodb = parts.add(startDynamoDb(shared));
         ServerHost.HttpPort http = parts.add(startAdmin(shared, host, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
-        HttpServer dynamodb = parts.add(startDynamoDb(shared));
         addChecks(shared, own);
         console.start(
                 core.controlPlane()::voters,
