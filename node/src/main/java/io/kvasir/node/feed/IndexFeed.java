@@ -22,20 +22,23 @@ import org.jspecify.annotations.Nullable;
 /// partition's leader.
 ///
 /// An index entry usually lies in another partition than its item, so a write cannot change both.
-/// It logs a change record instead, which names the item and the entry that the item no longer has.
-/// The feed reads these records in order. For each, it sends the item's *current* entry to the
-/// index, and then deletes the former one. Sending a record twice is therefore harmless, but
-/// skipping one leaves the index wrong for good. Messages can be lost, repeated or delayed, and
-/// both sides can fail over, split and merge at any time.
+/// It logs a change record instead, which names the item and its former index entry. The feed reads
+/// these records in order. For each, it sends the item's *current* entry to the index, and then
+/// deletes the former one. Sending a record twice is therefore harmless, but skipping one leaves
+/// the index wrong for good. Messages can be lost, repeated or delayed, and both sides can fail
+/// over, split and merge at any time.
 ///
-/// The [IndexFeeder] runs the feed in turns ([FeedTurn]). The feed is in one of these states:
+/// The [IndexFeeder] runs the feed in turns ([FeedTurn]). The feed's *position* is the first change
+/// record that it has not delivered, and a *checkpoint* stores that position in the partition's
+/// Raft log ([FeedEntries]). A *session* is one leader's period of delivery. Its id increases from
+/// leader to leader, and fences the earlier ones. The feed is in one of these states:
 ///
 /// - *Idle*: the last checkpoint covers every change. There is no session, and no timer.
-/// - *Opening*: there is work, and a log entry is assigning a session its id. Index partitions
-///   reject the steps of an older session for the same items, such as a deposed leader's.
+/// - *Opening*: there is work, and a Raft entry is assigning a session its id. Index partitions
+///   reject the updates of an older session for the same items, such as a deposed leader's.
 /// - *Delivering*: each turn sends one [FeedBatch], and moves the position once it is accepted. A
-///   failed turn is repeated with the items' values at that time. At most once a second, a
-///   checkpoint stores the position in the partition's log ([FeedEntries]).
+///   failed turn is repeated with the items' values at that time. There is at most one checkpoint a
+///   second.
 /// - *Backfilling*: as above, but every other turn sends items that predate the index.
 ///
 /// An index partition that is slow or unavailable becomes a [SlowPart]. It gets its own position
@@ -49,7 +52,8 @@ import org.jspecify.annotations.Nullable;
 ///   as of that change, or a later one. Only then may replicas delete its record.
 /// - No position exceeds the partition's version, so every future write lies after it. A merge
 ///   copies in records that may be later; `ChangeLogReader` hides them until the merge commits.
-/// - The watermark, for which strong reads of the index wait, covers only delivered changes.
+/// - The [IndexWatermark] never passes an undelivered change. Strong reads of the index wait for
+///   it.
 ///
 /// Example: an order's status changes from `open` to `paid` at version 10, and to `sent` at 11. One
 /// turn reads both records, puts the entry under `sent`, and deletes those under `open` and `paid`.

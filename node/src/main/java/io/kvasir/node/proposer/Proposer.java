@@ -44,22 +44,25 @@ import org.jspecify.annotations.Nullable;
 /// It is in one of these states:
 ///
 /// - *Not leading*: it rejects all operations.
-/// - *Ready*: it proposes as soon as there is work. Either no entry is in flight, or one is, and
-///   that has at most four operations or is full.
+/// - *Ready*: it proposes as soon as there is work. No entry is in flight, or only one that is
+///   *small* (at most four operations) or *full* (at a size limit). Waiting for such an entry would
+///   hardly improve the batching.
 /// - *Waiting*: two entries are in flight, or one that is neither small nor full.
 /// - *Blocked*: an exclusive entry, such as a split, is in flight, or is next and waits for the
 ///   entries before it.
 /// - *Broken*: an entry took no effect or has an unknown outcome, so later entries may rest on a
-///   wrong state. When all have a result, a new [EntryChain] starts from the applied state.
+///   wrong state. When all entries in flight have a result, a new [EntryChain] starts from the
+///   applied state.
 ///
 /// Invariants:
 ///
 /// - Every operation gets exactly one outcome.
 /// - The outcome of an operation in an entry, even a failed condition, is returned only after that
 ///   entry has been applied. Until then it may depend on writes that never take effect.
-/// - An operation goes into another entry only if its last one certainly took no effect, and into
-///   at most four in all. If the entry's outcome is unknown, so is that of each operation that
-///   changed something.
+/// - An operation is retried in a new entry only if its previous entry certainly took no effect. It
+///   is tried in at most four entries.
+/// - If an entry's outcome is unknown, each of its operations that changes the store reports an
+///   unknown outcome. The others are rejected.
 ///
 /// Example: a put arrives at an idle partition and is proposed at once. So is a second, because the
 /// entry in flight is small. A hundred more arrive and wait, because two entries are in flight.

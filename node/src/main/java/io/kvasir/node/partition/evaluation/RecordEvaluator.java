@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// The evaluator of the steps that read or change a [TransactionRecord], which decides whether a
 /// transaction commits (decision 10).
 ///
-/// A coordinator may try to commit while another router, which takes it for dead, tries to abort.
-/// Their messages can also be delayed or duplicated. All these steps pass through the log of the
-/// partition that holds the record, so the first decision wins, and every later step is told that
-/// decision.
+/// A coordinator may try to commit while another router assumes that the coordinator has crashed,
+/// and tries to abort. Their messages can also be delayed or duplicated. All these steps pass
+/// through the log of the partition that holds the record, so the first decision wins, and every
+/// later step is told that decision.
 ///
 /// A transaction can have several attempts, with increasing numbers. The record describes one of
 /// them, and is in one of these states:
 ///
-/// - Absent: begin makes it `PENDING`. A transaction within one partition makes it `COMMITTED` or
-///   `ABORTED` in a single step. A decision for an attempt that has not begun makes it `ABORTED`.
+/// - Absent: a begin step makes it `PENDING`. A transaction within one partition makes it
+///   `COMMITTED` or `ABORTED` in a single step. A decision for an attempt that has not begun, even
+///   one to commit, makes it `ABORTED`.
 /// - `PENDING`: a decision for this attempt makes it `COMMITTED` or `ABORTED`. No other attempt can
 ///   begin.
 /// - `COMMITTED`: this is final. The record expires ten minutes after it is marked as finished,
@@ -38,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// Invariants:
 ///
 /// - While the record exists, at most one attempt of the transaction commits.
-/// - The record keeps the highest attempt number that it has begun, aborted or rejected
-///   (`refusedTo`), and begins only a higher one. An attempt that was reported as aborted can
-///   therefore never commit later.
+/// - `refusedTo` is the highest number of an attempt that has begun, was aborted, or was not
+///   allowed to begin. Only an attempt with a higher number can begin. An attempt that was reported
+///   as aborted can therefore never commit later.
 ///
 /// Example: attempt 1 locks an item in another partition, but its begin step is delayed. Three
 /// seconds later, a router finds the lock and asks to abort the attempt. There is no record, so an

@@ -5,16 +5,20 @@ import java.util.concurrent.TimeUnit;
 
 /// The target size of one column family's base level, which follows the size of its flushes.
 ///
-/// RocksDB merges every four flushed files into the base level, and rewrites all of that level to
-/// do so. This is efficient if the files are large. But a busy partition flushes small files if it
-/// keeps overwriting the same items, or shares the write buffers with many others. Idempotency
-/// tokens suffer most: they are never overwritten, so they fill the base level, and would be
-/// compressed again every few seconds for the ten minutes of their life. With a small base level
-/// they collect there, and move to the next level in large batches.
+/// RocksDB flushes files to level 0, and the *base level* is the first level in use below that. It
+/// merges every four flushed files into the base level, and rewrites all of that level to do so.
+/// This is efficient if the files are large. But a busy partition flushes small files if it keeps
+/// overwriting the same items, or shares the write buffers with many others. Idempotency tokens
+/// suffer most: they are never overwritten, so they fill the base level, and would be compressed
+/// again every few seconds for the ten minutes of their life. A small base level holds only the
+/// recent tokens. Older ones move to the next level in large batches, and are rewritten far less
+/// often.
 ///
-/// A small base level would cost a bulk load an additional level, so the size is not fixed.
-/// Changing it makes RocksDB rewrite the options of all column families, so it changes rarely: only
-/// while the partition is busy, and only by a large factor.
+/// A small base level would cost a bulk load an additional level, so the size is not fixed. It aims
+/// at 8 to 16 times the largest file in level 0, between 16 MB and the size that the column family
+/// was opened with. Changing it makes RocksDB rewrite the options of all column families, so it
+/// changes only by a factor of four or more. It grows after one large flush. It shrinks only after
+/// three small ones in a row, each within two minutes of the one before.
 ///
 /// Example: updates of 5 MB of carts flush files of 3 MB, and their tokens take 60 MB. Each
 /// compaction rewrites all tokens to add 2 MB. After three flushes the target falls from 256 MB to
