@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The membership that belongs to a replica's state.
 ///
-/// The members are part of the replicated state: the log entry that named them is purged, or
-/// skipped by a snapshot, like any other. A replica that restarts with earlier members than its
-/// state's can form a second quorum. The initial members of a cluster that grew from one machine
-/// are a quorum of one.
+/// A *configuration* is a log entry that names the group's members. Like any other entry, it is
+/// purged in time, or skipped by a snapshot, so the members must be stored with the state.
+/// Otherwise a replica could restart with outdated members, and form a second quorum with them. For
+/// example, if a cluster grew from one machine, that machine alone is a quorum of the initial
+/// members.
 ///
 /// The state machine makes its state durable at times of its own, and a crash takes it back to the
-/// last of them. So this class keeps a short *history* of committed configurations by log index,
-/// and a replica starts with the last one that is not after its state. The invariant is:
+/// last of them. So this class keeps a short *history* with one *record* for each committed
+/// configuration, by log index. A replica starts with the last record at or before its state's
+/// index. The invariant is:
 ///
 /// **A configuration is durable in the history before the state passes its index**, whether by
 /// applying the entry or by installing a snapshot. A record that is ahead of the state is harmless.
@@ -38,10 +40,11 @@ import org.jspecify.annotations.Nullable;
 /// is durable, it starts at 20 with {a}, and its log has whatever it knew beyond that. If it
 /// crashes afterwards, it starts at 90 with {a, b, c}.
 ///
-/// Releases up to 0.5.0 send no membership with a snapshot, and store only their newest one, which
-/// may come from a leader's notification. That configuration is then *assumed* for the state, and
-/// marked by the term 0. It may be later than the state's own, which is safe: a majority of those
-/// members has the entries that the replica lacks, and will not elect it.
+/// Releases up to 0.5.0 send no configuration with a snapshot. They store only the newest one that
+/// they have seen, which may come from a leader's notification of a snapshot. Such a configuration
+/// is *assumed* for the state, and marked by the term 0. It may be later than the state's own,
+/// which is safe: a majority of those members has the entries that the replica lacks, and will not
+/// elect it.
 final class AppliedMembers {
     /// The number of older records that are kept besides the one for the durable state. A snapshot
     /// that was begun just before a flush needs the members at its own, earlier index.

@@ -13,15 +13,18 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration that a replica uses for its quorums, derived from its state and its log alone.
+/// A *configuration* is a log entry that names the group's members.
 ///
-/// Raft's rule is simple: a replica uses the last configuration in its log, or that of its state if
-/// the log has none after it. Ratis keeps a separate list instead, and edits it on events that do
-/// not always match the log:
+/// Raft's rule is simple: a replica uses the last configuration in its log, whether or not that is
+/// committed. If the log has none beyond the applied state, it uses the one stored with that state.
+/// Ratis keeps a separate list instead, and edits it on events that do not always match the log:
 ///
 /// - It adds the configuration of a snapshot notification, and drops it again when entries arrive.
 ///   If that was the only one, it falls back to the group's initial members.
-/// - It drops all configurations after a repeated entry, although the log keeps them.
-/// - It adds a new leader's configuration, and then drops it with the entries that it replaces.
+/// - When it receives an entry again, it drops all later configurations, although the log keeps
+///   them.
+/// - When a new leader's entries replace old ones, it adds the configuration among the new entries
+///   first, and then drops it together with those of the old entries.
 ///
 /// Each leaves the replica with earlier members, which can form a second quorum. This class ignores
 /// Ratis's edits. Only the log and the state machine change it, so these invariants hold:
