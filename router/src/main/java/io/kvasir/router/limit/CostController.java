@@ -7,19 +7,26 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Large requests fill the queues of the nodes, and a small request waits behind them. Holding
 /// large ones back in the router shortens that wait. Holding back too many wastes capacity, and the
-/// right amount depends on the cluster, so it is found by measuring. The controller is called after
-/// each [Round] of about 0.2 to 2 s. Its [State] changes as follows:
+/// right amount depends on the cluster, so it is found by measuring.
 ///
-/// - `UNLIMITED` to `MEASURING`: small requests are slower than normal by a quarter, plus an eighth
-///   of the tolerated delay. A round in which they are not leads back.
+/// The *window* is the limit on those bytes, and to *lift* it is to remove the limit. The *normal*
+/// latency is that of small requests while no large ones compete. The *tolerated delay* is the
+/// setting `queue-delay-max`. The controller is called after each [Round] of about 0.2 to 2 s. Its
+/// [State] changes as follows:
+///
+/// - `UNLIMITED` to `MEASURING`: small requests are *slow*: they take 1.25 times the normal latency
+///   plus an eighth of the tolerated delay, or longer. A round that is not slow leads back to
+///   `UNLIMITED`.
 /// - `MEASURING` to `LIMITING`: three further slow rounds have become the *reference*, the
 ///   throughput and latencies without a window. The window starts at 80% of the bytes that were in
 ///   flight. It shrinks until small requests are nearly as fast as normal, or large ones are down
-///   to 80% of their throughput. It grows if they fall below that, or if many of them could not
-///   wait.
-/// - `LIMITING` to `PROBING`: 24 rounds have passed.
-/// - `PROBING` to `CONFIRMING`, and from there to `UNLIMITED`: throughput exceeds the unlimited one
-///   by a quarter. Otherwise both return to `LIMITING`.
+///   to 80% of their throughput. It grows if small requests are faster than that, if large ones
+///   fall below 80%, or if over a quarter of them reached their time limit for waiting.
+/// - `LIMITING` to `PROBING`: 24 rounds have passed. The window is doubled for a round, to detect
+///   that the cluster has gained capacity.
+/// - `PROBING` to `CONFIRMING`, and from there to `UNLIMITED`: with the doubled window, throughput
+///   is a quarter higher than it was without a window, so the reference is out of date. If it is
+///   not, either state returns to `LIMITING`.
 /// - Any state to `UNLIMITED`: no large requests compete with small ones. The invariants name the
 ///   other reasons to lift a window.
 ///
@@ -27,9 +34,10 @@ import java.util.concurrent.TimeUnit;
 ///
 /// - A round of limiting shrinks the window by at most a third, grows it by at most a quarter, and
 ///   leaves it at 16 KB or more.
-/// - A window must help. It is lifted after eight rounds in a row in which the latencies of both
-///   sizes were not a fifth below the reference. If it never helped, the slow latency becomes the
-///   normal one for a while, so a slow disk cannot keep scans throttled.
+/// - A window must help. It helps in a round if small and large requests both take a fifth less
+///   time than in the reference. It is lifted after eight rounds in a row without that. If it never
+///   helped, the slow latency becomes the normal one for a while, so a slow disk cannot keep scans
+///   throttled.
 /// - A window is also lifted when the contention ends, when it is half empty, when throughput has
 ///   doubled, or when its reference is five minutes old.
 ///

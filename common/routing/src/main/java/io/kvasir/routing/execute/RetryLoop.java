@@ -20,12 +20,14 @@ import java.util.function.Consumer;
 /// apply a write twice. Each attempt looks at the map again, and a failed one leads to one of three
 /// things:
 ///
-/// - *An immediate retry*, if the failure has revealed a better target, such as the new leader. A
-///   request gets at most two of those, so nodes that point at each other cause no storm.
-/// - *A retry after a pause*, for other transient failures. By default, the pause starts at up to 5
-///   ms and doubles to at most 250 ms, unless the node asks for a longer one.
+/// - *An immediate retry*, if the failure has revealed a better target, such as the new leader, or
+///   if a read that any replica can serve got no response. A request gets at most two immediate
+///   retries, so nodes that point at each other cause no storm.
+/// - *A retry after a pause*, for other transient failures. By default, the limit of the pause
+///   starts at 5 ms and doubles up to 250 ms. The pause is random, between half the limit and the
+///   limit, unless the node requests a longer one.
 /// - *The end of the request*, if [#mayRetry] forbids a retry, if the deadline would pass during
-///   the pause, or if an internal error follows three earlier pauses.
+///   the pause, or if the failure is `INTERNAL` and the request has already paused three times.
 ///
 /// Invariants:
 ///

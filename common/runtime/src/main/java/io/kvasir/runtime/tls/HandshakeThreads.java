@@ -18,16 +18,19 @@ import java.util.concurrent.TimeUnit;
 /// A handshake takes as much CPU time as many requests. On a network thread, a thousand clients
 /// that reconnect at once would hold up the requests of all other connections for seconds.
 ///
-/// A handshake has one or more *steps*, one at a time, with a round trip between them.
+/// A handshake computes in one or more *steps*, with a round trip to the client between them. The
+/// steps of all connections share one queue:
 ///
 /// - A first step waits at the end of the queue. If the queue is full, its connection is closed
 ///   before it has cost anything.
 /// - A later step goes to the front, and is never rejected. Otherwise every handshake would wait
 ///   twice under overload, and could time out after most of its work was done.
-/// - The steps of a TLS 1.2 renegotiation stay on the network thread. They have no timeout, so at
-///   the front of the queue they could keep all new connections out.
+/// - The steps of a TLS 1.2 renegotiation, a further handshake on an open connection, run on the
+///   network thread instead. No timeout limits them, so as later steps they could occupy the front
+///   of the queue and keep all new connections out.
 ///
-/// After a HelloRetryRequest, BoringSSL offers no further step, and computes on the network thread.
+/// One kind of handshake escapes these threads. If the server makes the client propose another key
+/// exchange (a HelloRetryRequest), BoringSSL computes the rest on the network thread.
 ///
 /// Each port has its own threads, so a storm of clients delays neither members nor health checks.
 /// Idle threads end, so there is nothing to close.

@@ -30,19 +30,20 @@ import java.util.function.Supplier;
 /// a written partition to the leader would prevent that, but a few writes per second would then
 /// leave the followers idle. So only the reads that a recent write can affect go to the leader.
 ///
-/// A write sets two *marks*: one for its item collection, and one for its table in its partition.
+/// A write sets three *marks*: one for its item collection, one for its table in its partition, and
+/// one for the whole partition. A read checks the marks of the partition that it reads:
 ///
-/// - A get or a query of a table or a local index goes to the leader if both marks are set.
+/// - A get, or a query of a table or local index, goes to the leader if the marks of both its item
+///   collection and its table are set. The table's mark filters out hash collisions.
 /// - A scan, a read of a global index and a stream read can show any item of the table, so the
 ///   table's mark is enough.
-///
-/// A third mark, for the whole partition, decides for session reads. On a follower they would wait
-/// for the session's last write, whichever item that changed.
+/// - A session read goes to the leader if the partition's mark is set. On a follower it would wait
+///   for the session's last write, whichever item that changed.
 ///
 /// A mark is an expiry time in a fixed array, at the position of a hash. Memory is therefore
 /// constant, and no mark is lost before it expires. Marks that share a position only send more
-/// reads to the leader. When the writes overflow the array of item collections, the table's mark
-/// alone decides: all reads of that table in that partition go to the leader.
+/// reads to the leader. With so many writes that all positions for item collections are set, the
+/// table's mark alone decides: all reads of that table in that partition go to the leader.
 ///
 /// Marks need not follow a split or a merge. A read names the epoch of its partition, and a replica
 /// that has reached that epoch has applied all writes of the earlier ones.
