@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// members.
 ///
 /// The state machine makes its state durable at times of its own, and a crash takes it back to the
-/// last of them. So this class keeps a short *history* with one *record* for each committed
-/// configuration, by log index. A replica starts with the last record at or before its state's
-/// index. The invariant is:
+/// last of them. So this class keeps a short *history* with one *record* for each recently
+/// committed configuration, by log index. A replica starts with the last record at or before its
+/// state's index. The invariant is:
 ///
 /// **A configuration is durable in the history before the state passes its index**, whether by
 /// applying the entry or by installing a snapshot. A record that is ahead of the state is harmless.
