@@ -38,7 +38,8 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = {
             "Rebuild control planes whose disks are lost, from the nodes and a map.",
-            "First start all control planes with empty data directories. See docs/DISASTER-RECOVERY.md."
+            "Under `kvasir start`, delete nothing, and first run `kvasir machine recover` on a survivor.",
+            "With separate servers, first start all control planes with empty data directories. See docs/DISASTER-RECOVERY.md."
         },
         mixinStandardHelpOptions = true)
 public final class RecoverClusterCommand implements Callable<Integer> {

@@ -52,7 +52,7 @@ public final class HealthReports {
                 "control-plane-unavailable",
                 "tables cannot be changed and nothing is repaired, because the control plane is unavailable: "
                         + cause,
-                "start a majority of the control planes; if their disks are lost, see `kvasir cluster recover --help`");
+                "start a majority of the control planes with their own data; if their disks are lost, see `kvasir machine recover --help` under `kvasir start`, and `kvasir cluster recover --help` otherwise");
     }
 
     /// @param tables some of the affected tables

@@ -39,6 +39,11 @@ public final class ClusterHealth {
     /// Bounds the search for affected tables.
     private static final int PARTITIONS_SEARCHED_MAX = 100;
 
+    /// The next step for any server of a machine of `kvasir start` that is down. The advice for
+    /// separate servers is harmful there: with an empty directory, a machine founds a new cluster.
+    public static final String MACHINE_DOWN =
+            "start the machine with its own data directory; if it is gone for good, run `kvasir machine remove` and join another";
+
     private final ClusterSnapshot snapshot;
     private final PlacementLimits limits;
     private final List<HealthProblem> problems = new ArrayList<>();
@@ -78,13 +83,16 @@ public final class ClusterHealth {
     }
 
     private void checkServers() {
+        boolean hasMachines = !snapshot.state().registry().machines().isEmpty();
         add(
                 "node-down",
                 "node",
                 nodes(node ->
                         snapshot.health(node.id()) == NodeHealth.DEAD && !isDrained(node.id())),
                 "down",
-                "start the node; if it is gone for good, run `kvasir node drain` and `kvasir node remove`");
+                hasMachines
+                        ? MACHINE_DOWN
+                        : "start the node; if it is gone for good, run `kvasir node drain` and `kvasir node remove`");
         add(
                 "control-plane-down",
                 "control plane",
@@ -93,7 +101,9 @@ public final class ClusterHealth {
                         .map(Map.Entry::getKey)
                         .toList(),
                 "down",
-                "start it, with an empty data directory if its disk is lost; if it is gone for good, run `kvasir control-plane remove`");
+                hasMachines
+                        ? MACHINE_DOWN
+                        : "start it, with an empty data directory if its disk is lost; if it is gone for good, run `kvasir control-plane remove`");
         add(
                 "disk-full",
                 "node",

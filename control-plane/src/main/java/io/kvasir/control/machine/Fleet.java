@@ -1,5 +1,6 @@
 package io.kvasir.control.machine;
 
+import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -215,9 +216,7 @@ public record Fleet(
         if (!down.isEmpty()) {
             problems.add(
                     HealthReports.degraded(
-                            "machine-down",
-                            named(down) + " down",
-                            "start it; if it is gone for good, run `kvasir machine remove` and join another"));
+                            "machine-down", named(down) + " down", ClusterHealth.MACHINE_DOWN));
         }
         int active = machines(Fleet::isActive).size();
         int wanted = Math.max(votersWanted(), active < REPLICATED ? 1 : REPLICATED);
