@@ -2,7 +2,6 @@ package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
 import io.kvasir.proto.internal.v1.ItemRecord;
-import io.kvasir.routing.bulk.BulkStorage;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
