@@ -94,7 +94,9 @@ final class HandshakeThreads {
     SslHandler addAfter(ChannelHandlerContext context, SslContext ssl) {
         Handshake handshake = new Handshake();
         SslHandler handler = ssl.newHandler(context.alloc(), handshake);
-        var _ = handler.handshakeFuture().addListener(_ -> handshake.ended = true);
+        var _ =
+                handler.handshakeFuture()
+                        .addListener(done -> handshake.established = done.isSuccess());
         context.pipeline()
                 .addAfter(context.name(), null, handler)
                 .addAfter(context.name(), null, handshake);
@@ -108,13 +110,13 @@ final class HandshakeThreads {
     /// The executor of one connection's steps, and the limit on its input until the first runs.
     private final class Handshake extends ChannelInboundHandlerAdapter implements Executor {
         private volatile boolean started;
-        private boolean ended;
+        private boolean established;
         private boolean queued;
         private long bufferedBytes;
 
         @Override
         public void execute(Runnable step) {
-            if (ended) {
+            if (established) {
                 step.run();
                 return;
             }

@@ -19,6 +19,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCounted;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,6 +62,10 @@ class HandshakeThreadsTest {
     private final Semaphore permits = new Semaphore(0);
 
     private final AtomicInteger firstSteps = new AtomicInteger();
+
+    /// The thread of the latest first step. Only the network thread is one of Netty's.
+    private volatile Thread keyThread;
+
     private TlsMaterial material;
     private int port;
     private String protocol = "TLSv1.3";
@@ -108,15 +113,16 @@ class HandshakeThreadsTest {
     void renegotiatesWithoutTheHandshakeThreads() throws Exception {
         start(TlsProvider.JDK);
         protocol = "TLSv1.2";
-        permits.release();
+        permits.release(2);
         SSLSocket established = (SSLSocket) connect().get();
-        sendHello();
-        await().atMost(TIMEOUT).until(permits::hasQueuedThreads);
+        assertThat(keyThread).isNotInstanceOf(FastThreadLocalThread.class);
 
+        established.getSession().invalidate();
         established.startHandshake();
-
         echo(established);
-        assertThat(handshakes.waiting()).isZero();
+
+        assertThat(firstSteps).hasValue(2);
+        assertThat(keyThread).isInstanceOf(FastThreadLocalThread.class);
     }
 
     /// Without a client certificate, only the JDK has a second step, and only in TLS 1.2.
@@ -229,6 +235,7 @@ class HandshakeThreadsTest {
         public String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
             String alias = material.keyManager().chooseEngineServerAlias(type, issuers, engine);
             if (alias != null) {
+                keyThread = Thread.currentThread();
                 firstSteps.incrementAndGet();
                 permits.acquireUninterruptibly();
             }
