@@ -309,6 +309,8 @@ public final class RatisReplicationServer implements ReplicationServer {
                     group + " has a log here already: open or remove it");
         }
         requireMemory(group);
+        // An interrupted removal may have left one, by which the new log would seem truncated.
+        files.deleteMark(group);
         long seed = stateMachine.durablePosition().index();
         files.write(group, new Entry(List.copyOf(initialMembers), seed, Phase.FORMING));
         try {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ratis.storage.GroupFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -220,6 +221,23 @@ final class CorruptLogIT {
                             new GroupFiles.Entry(List.of(), 0, GroupFiles.Phase.REMOVED));
             node.start();
             assertThat(node.server.stored()).isEmpty();
+        }
+    }
+
+    @Test
+    void newReplicaIgnoresTheCommitMarkerThatAnInterruptedRemovalLeft() throws IOException {
+        try (TestCluster cluster = TestCluster.of(0, root)) {
+            TestCluster.Node node = cluster.add("n1", "a");
+            var files = new GroupFiles(node.directory);
+            files.write(
+                    cluster.group, new GroupFiles.Entry(List.of(), 0, GroupFiles.Phase.REMOVED));
+            files.mark(cluster.group, 42);
+            node.create(List.of());
+            node.stop();
+
+            node.restart();
+
+            assertThat(node.log.status().role()).isEqualTo(ReplicaStatus.Role.LEARNER);
         }
     }
 

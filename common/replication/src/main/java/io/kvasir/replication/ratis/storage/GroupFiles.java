@@ -341,9 +341,18 @@ public final class GroupFiles {
         return entries.resolve(group.value() + ".mark");
     }
 
-    public void deleteEntry(GroupId group) {
+    /// The deletion becomes durable with the next change of the group's record.
+    public void deleteMark(GroupId group) {
         try {
             Files.deleteIfExists(mark(group));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + mark(group), e);
+        }
+    }
+
+    public void deleteEntry(GroupId group) {
+        deleteMark(group);
+        try {
             Files.deleteIfExists(entry(group));
             syncDirectory(entries);
         } catch (IOException e) {
