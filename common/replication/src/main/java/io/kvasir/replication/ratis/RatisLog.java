@@ -117,17 +117,7 @@ final class RatisLog implements ReplicatedLog {
         this.commitIndex = new CommitIndex(self, followers);
         this.lease = new ReadLease(self, config.leases());
         this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms(), lease);
-        this.flush =
-                new FlushSchedule(
-                        group,
-                        state,
-                        config.flush(),
-                        FlushSchedule.firstShare(group, config.self().node()),
-                        config.kept(),
-                        config.disk(),
-                        _ -> allowPurge(),
-                        context.fatal(),
-                        context.metrics());
+        this.flush = newFlushSchedule(state);
         this.purge = new LogPurge(group, flush, followers, context, () -> closing || stopped);
         this.view = new ReplicaView(self, leadership, followers, flush);
         this.recent = new RecentEntries(context.entries()::groupBytes);
@@ -155,6 +145,20 @@ final class RatisLog implements ReplicatedLog {
                         new Events(),
                         context.fatal(),
                         context.metrics());
+    }
+
+    private FlushSchedule newFlushSchedule(StateMachine state) {
+        RatisConfig config = context.config();
+        return new FlushSchedule(
+                group,
+                state,
+                config.flush(),
+                FlushSchedule.firstShare(group, config.self().node()),
+                config.kept(),
+                config.disk(),
+                _ -> allowPurge(),
+                context.fatal(),
+                context.metrics());
     }
 
     GroupId group() {
