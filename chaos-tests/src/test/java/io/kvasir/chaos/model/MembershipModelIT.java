@@ -3,6 +3,7 @@ package io.kvasir.chaos.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,6 @@ final class MembershipModelIT {
                 PROPERTY NoLostWrite
                 """
                         .formatted(constants),
-                directory);
+                Files.createTempDirectory(directory, "check"));
     }
 }
