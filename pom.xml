@@ -41,6 +41,7 @@
     <module>client/engines</module>
     <module>embedded</module>
     <module>embedded/launcher</module>
+    <module>machine</module>
     <module>cli</module>
     <module>chaos-tests</module>
     <module>tools/bench</module>
@@ -142,6 +143,7 @@
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-machine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-chaos-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-bench</artifactId><version>${project.version}</version></dependency>

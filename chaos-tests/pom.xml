@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cli</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-machine</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId></dependency>
     <!-- Shipped: who runs a cluster can check it. -->
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId></dependency>

@@ -23,6 +23,7 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-router</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-machine</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-formats</artifactId></dependency>

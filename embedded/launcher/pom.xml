@@ -9,15 +9,10 @@
   </parent>
 
   <artifactId>kvasir-launcher</artifactId>
-  <description>The machines of `kvasir start`. Trial clusters and regions in a directory, run as separate processes or in this one.</description>
+  <description>Trial clusters and regions in a directory, run as separate processes or in this one.</description>
 
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId></dependency>
-    <!-- Only for `kvasir start`, so not among the separate servers' jars. -->
-    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId><scope>provided</scope></dependency>
-    <!-- BoringSSL. Not in a module that applications can depend on: their own gRPC and Netty would switch to it. -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
   </dependencies>
 </project>

@@ -90,10 +90,20 @@ class ArchitectureTest {
         LAUNCHER(
                 EMBEDDED,
                 ACCESS,
-                CERTIFICATES,
                 REPLICATION,
                 ROUTING,
                 ARCHIVE,
+                NODE,
+                CONTROL,
+                ROUTER,
+                RUNTIME,
+                PROTO,
+                MODEL),
+        MACHINE(
+                ACCESS,
+                CERTIFICATES,
+                REPLICATION,
+                ROUTING,
                 NODE,
                 CONTROL,
                 ROUTER,
@@ -107,6 +117,7 @@ class ArchitectureTest {
                 CERTIFICATES,
                 EMBEDDED,
                 LAUNCHER,
+                MACHINE,
                 ENGINES,
                 FORMATS,
                 NODE,
@@ -127,6 +138,7 @@ class ArchitectureTest {
                 CERTIFICATES,
                 CLI,
                 LAUNCHER,
+                MACHINE,
                 ENGINES,
                 FORMATS,
                 NODE,
@@ -141,7 +153,7 @@ class ArchitectureTest {
                 PROTO,
                 MODEL),
         MIGRATE(ARCHIVE, CLI, CLIENT, ROUTING, MODEL),
-        BENCH(ARCHIVE, CERTIFICATES, CLI, LAUNCHER, CLIENT, RUNTIME, PROTO, MODEL);
+        BENCH(ARCHIVE, CERTIFICATES, CLI, LAUNCHER, MACHINE, CLIENT, RUNTIME, PROTO, MODEL);
 
         @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
         private final List<Module> uses;

@@ -111,8 +111,14 @@ class StartupCacheIT {
         Path tools = Files.createDirectory(kvasir.resolveSibling("tools")).toRealPath();
         Path tool = Files.writeString(tools.resolve("kvasir-bench.jar"), "a jar");
         Path editor = Files.writeString(tools.resolve("jline-reader.jar"), "a jar");
+        Path signer = Files.writeString(tools.resolve("kvasir-certificates-1.jar"), "a jar");
+        Path provider = Files.writeString(tools.resolve("bcprov.jar"), "a jar");
         Files.writeString(kvasir.resolveSibling("kvasir.aot"), "learned");
 
+        for (String command : List.of("start", "machine")) {
+            assertThat(run(command))
+                    .contains(" -cp %s:%s:%s ".formatted(library, signer, provider));
+        }
         assertThat(run("sql")).contains(" -cp " + library + ":" + editor + " ");
         for (String command : List.of("node", "router", "control-plane", "dev", "local", "item")) {
             assertThat(run(command)).contains(" -cp " + library + " ");
@@ -128,7 +134,9 @@ class StartupCacheIT {
                         "completion",
                         "benhc")) {
             assertThat(run(command))
-                    .contains(" -cp " + library + ":" + editor + ":" + tool + " ")
+                    .contains(
+                            " -cp %s:%s:%s:%s:%s "
+                                    .formatted(library, provider, editor, tool, signer))
                     .contains("-Dkvasir.libraries=" + library.getParent());
         }
     }

@@ -6,7 +6,7 @@ import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import io.kvasir.launcher.Starter;
-import io.kvasir.launcher.machine.MachineDirectory;
+import io.kvasir.machine.MachineDirectory;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.transport.Connector;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.WebIdentity;
-import io.kvasir.launcher.machine.MachineDirectory;
+import io.kvasir.machine.MachineDirectory;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.tls.TlsFiles;
 import java.nio.file.Path;

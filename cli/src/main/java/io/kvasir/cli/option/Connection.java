@@ -4,7 +4,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.client.transport.Endpoints;
-import io.kvasir.launcher.machine.MachineDirectory;
+import io.kvasir.machine.MachineDirectory;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.Polling;
 import io.netty.util.internal.logging.InternalLoggerFactory;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvasir.cli.option.ClientSecurity.Part;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.transport.Credentials;
-import io.kvasir.launcher.DirectoryLock;
+import io.kvasir.runtime.file.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.kvasir.launcher;
 
 import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.launcher.ServerProcess.Role;
+import io.kvasir.runtime.file.DirectoryLock;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;

@@ -1,7 +1,7 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.EnrollmentGrpc;

@@ -1,8 +1,7 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.control.machine.Admissions;
-import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
@@ -30,6 +29,7 @@ import java.util.stream.Stream;
 /// remembers them for later starts.
 public final class MachineSettings {
     private static final String ANY = "0.0.0.0";
+    private static final String LOOPBACK = "127.0.0.1";
 
     /// The servers' settings that `start` decides, or that would weaken its security.
     private static final Pattern RESERVED =
@@ -206,7 +206,7 @@ public final class MachineSettings {
 
     /// The `host:port` at which this machine reaches one of its own ports.
     String local(Port port) {
-        return (bind().equals(ANY) ? TrialSettings.LOOPBACK : host()) + ":" + port(port);
+        return (bind().equals(ANY) ? LOOPBACK : host()) + ":" + port(port);
     }
 
     Duration certificateLifetime() {

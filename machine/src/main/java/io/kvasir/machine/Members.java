@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;

@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.JoinToken;

@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import io.kvasir.control.log.StoredState;
 import io.kvasir.control.state.Registry;

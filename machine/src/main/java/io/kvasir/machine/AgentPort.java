@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import io.grpc.Attributes;
 import io.grpc.Context;

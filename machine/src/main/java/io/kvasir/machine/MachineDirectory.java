@@ -1,11 +1,10 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.files.DurableFiles;
-import io.kvasir.launcher.DirectoryLock;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
@@ -13,6 +12,7 @@ import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.auth.CredentialsFile;
 import io.kvasir.runtime.file.DirectoryContent;
+import io.kvasir.runtime.file.DirectoryLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

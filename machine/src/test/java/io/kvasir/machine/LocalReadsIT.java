@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +12,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.embedded.internal.TrialSettings;
-import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.AttributeValue;

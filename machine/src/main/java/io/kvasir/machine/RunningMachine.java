@@ -1,10 +1,10 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import io.kvasir.access.user.AccessKey;
 import io.kvasir.control.app.ControlPlane;
 import io.kvasir.control.app.ControlPlaneConfig;
-import io.kvasir.launcher.machine.MachinePages.Part;
-import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.machine.MachinePages.Part;
+import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.node.app.Ballast;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;

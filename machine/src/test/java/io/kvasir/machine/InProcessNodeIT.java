@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

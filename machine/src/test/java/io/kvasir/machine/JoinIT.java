@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +24,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.embedded.internal.TrialSettings;
-import io.kvasir.launcher.machine.MachineSettings.Port;
+import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.proto.internal.v1.GetMembersRequest;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc;

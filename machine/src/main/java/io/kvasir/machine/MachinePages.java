@@ -1,4 +1,4 @@
-package io.kvasir.launcher.machine;
+package io.kvasir.machine;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.runtime.http.Page;

@@ -1,4 +1,4 @@
-package io.kvasir.launcher;
+package io.kvasir.runtime.file;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
