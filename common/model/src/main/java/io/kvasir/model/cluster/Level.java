@@ -91,8 +91,11 @@ public record Level(int value) implements Comparable<Level> {
     /// The control plane stores users and shared settings.
     public static final Level CLUSTER_CONFIG = BULK_JOBS;
 
+    /// The machines of `kvasir start` can change their addresses.
+    public static final Level MOVING_MACHINES = new Level(11);
+
     /// The level that this build supports.
-    public static final Level OF_BUILD = BULK_JOBS;
+    public static final Level OF_BUILD = MOVING_MACHINES;
 
     public Level {
         if (value < 1) {
