@@ -1,0 +1,36 @@
+package io.kvasir.cli.machine;
+
+import io.kvasir.cli.option.Connection;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.KvasirClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// The `machine revoke-tokens` command, which revokes all join tokens.
+@Command(
+        name = "revoke-tokens",
+        description = "Revoke all join tokens.",
+        mixinStandardHelpOptions = true)
+public final class RevokeTokensCommand implements Callable<Integer> {
+    private final Screen screen;
+
+    @Mixin private Connection connection;
+
+    public RevokeTokensCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() {
+        try (KvasirClient client = connection.open()) {
+            screen.out()
+                    .println(
+                            "all tokens are revoked; the members are "
+                                    + Members.ids(
+                                            client.admin().machines().revokeJoinTokens(),
+                                            _ -> true));
+        }
+        return 0;
+    }
+}
