@@ -95,6 +95,8 @@ final class ControlPlaneClusterConfig implements ConfigService.Holder {
                                 "usersVersion",
                                 restored.users().getVersion(),
                                 "settingsVersion",
-                                restored.settings().getVersion())));
+                                restored.settings().getVersion(),
+                                "secretsVersion",
+                                restored.secrets().getVersion())));
     }
 }

@@ -33,6 +33,10 @@ public record ConfigRollout(List<CheckedServer> servers) {
         return progress(Set.of("router", "control-plane"), ConfigState::getUsers, version);
     }
 
+    public List<ServerProgress> ofSecrets(long version) {
+        return progress(Set.of("router"), ConfigState::getSecrets, version);
+    }
+
     /// Lists the servers that use one of these settings.
     public List<ServerProgress> ofSettings(Predicate<String> keys, long version) {
         Set<String> roles =
@@ -108,6 +112,17 @@ public record ConfigRollout(List<CheckedServer> servers) {
                                 .formatted(seen));
     }
 
+    /// Like [#lostUsers], for the named secrets.
+    public Optional<String> lostSecrets(HeldConfig held) {
+        return servers.stream()
+                .map(each -> each.check().getConfig().getSecretsVersionSeen())
+                .filter(seen -> held.misses(held.secrets(), seen))
+                .max(Comparator.naturalOrder())
+                .map(seen ->
+                        "the recovered control plane lacks version %d of the cluster's secrets, such as the archive's key; start a router that has it, or run `kvasir backup setup --from RECOVERY-FILE`"
+                                .formatted(seen));
+    }
+
     /// Returns a warning if the latest users or settings are not in force on every running server.
     /// Servers that are down are ignored, because other checks report them.
     Optional<HealthProblem> problem(HeldConfig held) {
@@ -115,11 +130,13 @@ public record ConfigRollout(List<CheckedServer> servers) {
                 servers.stream().filter(each -> each.check().hasConfig()).toList();
         long users = held.users().getVersion();
         long settings = held.settings().getVersion();
+        long secrets = held.secrets().getVersion();
         Stream<String> pending =
                 Stream.of(
                                 users == 0
                                         ? new ConfigRollout(following).ofUsers(0)
                                         : ofUsers(users),
+                                secrets == 0 ? List.<ServerProgress>of() : ofSecrets(secrets),
                                 ofSettings(held.settings()::containsValues, settings),
                                 new ConfigRollout(following).ofSettings(_ -> true, settings))
                         .flatMap(List::stream)
@@ -128,7 +145,11 @@ public record ConfigRollout(List<CheckedServer> servers) {
                                         && !each.getProblem().equals(UNREACHED))
                         .map(each ->
                                 each.getRole() + " " + each.getId() + ": " + each.getProblem());
-        List<String> found = Stream.concat(lostUsers(held).stream(), pending).distinct().toList();
+        List<String> found =
+                Stream.of(lostUsers(held).stream(), lostSecrets(held).stream(), pending)
+                        .flatMap(each -> each)
+                        .distinct()
+                        .toList();
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

@@ -93,6 +93,13 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
                         response.getConfigBuilder()
                                 .setUsersVersionSeen(now.config().users().getVersion());
                     }
+                    ConfigDocument secrets = now.config().secrets();
+                    if (!request.hasSecretsVersion()) {
+                        response.getConfigBuilder().setSecretsVersionSeen(secrets.getVersion());
+                    } else if (secrets.getVersion() > 0) {
+                        response.getConfigBuilder()
+                                .setSecrets(since(secrets, request.getSecretsVersion()));
+                    }
                     return response.build();
                 });
     }
@@ -127,9 +134,8 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
     private ConfigChange change(ChangeConfigRequest request) throws InterruptedException {
         HeldConfig before = state.get().config();
         requireRestored(before);
-        if (request.hasUsers() && !request.getDiscardCopies()) {
-            rollout()
-                    .lostUsers(before)
+        if ((request.hasUsers() || request.hasSecrets()) && !request.getDiscardCopies()) {
+            (request.hasUsers() ? rollout().lostUsers(before) : rollout().lostSecrets(before))
                     .ifPresent(reason -> {
                         throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, reason);
                     });
@@ -143,26 +149,30 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
                                         gate,
                                         new Command.ChangeConfig(request, Instant.now())))
                         .written();
-        long version = (request.hasUsers() ? written.users() : written.settings()).getVersion();
+        long version = written.changedBy(request).getVersion();
         Predicate<String> keys =
                 key -> values.containsKey(key) || before.settings().containsValues(key);
         return ConfigChange.newBuilder()
                 .setVersion(version)
                 .addAllServers(
                         await(() ->
-                                request.hasUsers()
-                                        ? rollout().ofUsers(version)
-                                        : rollout().ofSettings(keys, version)))
+                                switch (request.getDocumentCase()) {
+                                    case USERS -> rollout().ofUsers(version);
+                                    case SECRETS -> rollout().ofSecrets(version);
+                                    case SETTINGS, DOCUMENT_NOT_SET ->
+                                            rollout().ofSettings(keys, version);
+                                }))
                 .build();
     }
 
-    /// Rejects a change while a running server has a newer copy of the users or settings than the
-    /// recovered control plane. The change would overwrite that copy before it is restored.
+    /// Rejects a change while a running server has a newer copy of a document than the recovered
+    /// control plane. The change would overwrite that copy before it is restored.
     private void requireRestored(HeldConfig held) {
         for (CheckedServer each : rollout().servers()) {
             ConfigState copy = each.check().getConfig();
             if (each.server().getAlive()
                     && (held.misses(held.users(), copy.getUsers().getVersion())
+                            || held.misses(held.secrets(), copy.getSecrets().getVersion())
                             || held.misses(held.settings(), copy.getSettings().getVersion()))) {
                 throw new RequestFailedException(
                         ErrorCode.UNAVAILABLE,

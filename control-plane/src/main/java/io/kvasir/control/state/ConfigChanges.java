@@ -8,7 +8,7 @@ import io.kvasir.proto.internal.v1.ConfigDocument;
 import java.util.List;
 import java.util.Optional;
 
-/// The evaluation of changes to the users and shared settings.
+/// The evaluation of changes to the users, shared settings and named secrets.
 final class ConfigChanges {
     private static final ConfigDocument UNCHANGED = ConfigDocument.getDefaultInstance();
 
@@ -21,14 +21,20 @@ final class ConfigChanges {
         }
         try {
             state.requireLevel(Level.CLUSTER_CONFIG, "Users and settings in the cluster");
+            if (change.request().hasSecrets()) {
+                state.requireLevel(Level.CLUSTER_SECRETS, "Secrets in the cluster");
+            }
         } catch (InvalidArgumentException e) {
             return Evaluator.rejected(
                     ErrorCode.PRECONDITION_FAILED, String.valueOf(e.getMessage()));
         }
         ChangeConfigRequest request = change.request();
         HeldConfig held = state.config();
-        ConfigDocument next = request.hasUsers() ? request.getUsers() : request.getSettings();
-        ConfigDocument present = request.hasUsers() ? held.users() : held.settings();
+        ConfigDocument next =
+                request.hasUsers()
+                        ? request.getUsers()
+                        : request.hasSecrets() ? request.getSecrets() : request.getSettings();
+        ConfigDocument present = held.changedBy(request);
         long version = present.getVersion();
         if (next.getVersion() != version) {
             return Evaluator.rejected(
@@ -51,7 +57,11 @@ final class ConfigChanges {
                                         : present.getRestoredVersion())
                         .setChangedAtMs(change.now().toEpochMilli())
                         .build();
-        return request.hasUsers() ? put(written, UNCHANGED) : put(UNCHANGED, written);
+        return switch (request.getDocumentCase()) {
+            case USERS -> put(written, UNCHANGED, UNCHANGED);
+            case SECRETS -> put(UNCHANGED, UNCHANGED, written);
+            case SETTINGS, DOCUMENT_NOT_SET -> put(UNCHANGED, written, UNCHANGED);
+        };
     }
 
     static Evaluation restore(ClusterState state, Command.RestoreConfig restore) {
@@ -66,11 +76,16 @@ final class ConfigChanges {
                 held.misses(held.users(), copy.users().getVersion()) ? copy.users() : UNCHANGED,
                 held.misses(held.settings(), copy.settings().getVersion())
                         ? copy.settings()
+                        : UNCHANGED,
+                state.level().has(Level.CLUSTER_SECRETS)
+                                && held.misses(held.secrets(), copy.secrets().getVersion())
+                        ? copy.secrets()
                         : UNCHANGED);
     }
 
-    private static Evaluation put(ConfigDocument users, ConfigDocument settings) {
-        HeldConfig written = new HeldConfig(users, settings, 0);
+    private static Evaluation put(
+            ConfigDocument users, ConfigDocument settings, ConfigDocument secrets) {
+        HeldConfig written = new HeldConfig(users, settings, secrets, 0);
         return written.equals(HeldConfig.NONE)
                 ? Evaluation.unchanged(new Reply.Done())
                 : new Evaluation(

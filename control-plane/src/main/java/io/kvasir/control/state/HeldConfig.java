@@ -1,26 +1,40 @@
 package io.kvasir.control.state;
 
+import io.kvasir.proto.internal.v1.ChangeConfigRequest;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 
-/// The users and shared settings in the cluster state.
+/// The users, shared settings and named secrets in the cluster state.
 ///
 /// @param recoveredVersion the state's version after its last recovery; 0 if there was none
-public record HeldConfig(ConfigDocument users, ConfigDocument settings, long recoveredVersion) {
+public record HeldConfig(
+        ConfigDocument users,
+        ConfigDocument settings,
+        ConfigDocument secrets,
+        long recoveredVersion) {
     public static final HeldConfig NONE =
             new HeldConfig(
-                    ConfigDocument.getDefaultInstance(), ConfigDocument.getDefaultInstance(), 0);
+                    ConfigDocument.getDefaultInstance(),
+                    ConfigDocument.getDefaultInstance(),
+                    ConfigDocument.getDefaultInstance(),
+                    0);
 
     public static HeldConfig of(ClusterConfig wire) {
-        return new HeldConfig(wire.getUsers(), wire.getSettings(), 0);
+        return new HeldConfig(wire.getUsers(), wire.getSettings(), wire.getSecrets(), 0);
     }
 
     public ClusterConfig toWire() {
-        return ClusterConfig.newBuilder().setUsers(users).setSettings(settings).build();
+        var wire = ClusterConfig.newBuilder().setUsers(users).setSettings(settings);
+        return (secrets.getVersion() == 0 ? wire : wire.setSecrets(secrets)).build();
+    }
+
+    /// Returns the document that the request replaces.
+    public ConfigDocument changedBy(ChangeConfigRequest request) {
+        return request.hasUsers() ? users : request.hasSecrets() ? secrets : settings;
     }
 
     HeldConfig recoveredAt(long version) {
-        return new HeldConfig(users, settings, version);
+        return new HeldConfig(users, settings, secrets, version);
     }
 
     /// Takes the newer of each part.
@@ -28,6 +42,7 @@ public record HeldConfig(ConfigDocument users, ConfigDocument settings, long rec
         return new HeldConfig(
                 newer(users, other.users),
                 newer(settings, other.settings),
+                newer(secrets, other.secrets),
                 Math.max(recoveredVersion, other.recoveredVersion));
     }
 
@@ -45,6 +60,11 @@ public record HeldConfig(ConfigDocument users, ConfigDocument settings, long rec
     /// Omits the secrets.
     @Override
     public String toString() {
-        return "users " + users.getVersion() + ", settings " + settings.getVersion();
+        return "users "
+                + users.getVersion()
+                + ", settings "
+                + settings.getVersion()
+                + ", entries "
+                + secrets.getVersion();
     }
 }

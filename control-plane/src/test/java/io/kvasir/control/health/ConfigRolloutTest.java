@@ -53,6 +53,7 @@ class ConfigRolloutTest {
                 new HeldConfig(
                         ConfigDocument.newBuilder().setVersion(5).build(),
                         ConfigDocument.getDefaultInstance(),
+                        ConfigDocument.getDefaultInstance(),
                         0);
         assertThat(rollout.problem(held).orElseThrow().getReason())
                 .contains("slow", "older-build")
@@ -73,6 +74,7 @@ class ConfigRolloutTest {
     private static HeldConfig recovered(long users) {
         return new HeldConfig(
                 ConfigDocument.newBuilder().setVersion(users).build(),
+                ConfigDocument.getDefaultInstance(),
                 ConfigDocument.getDefaultInstance(),
                 1000);
     }

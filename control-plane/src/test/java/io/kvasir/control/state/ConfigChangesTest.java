@@ -2,6 +2,7 @@ package io.kvasir.control.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
@@ -29,7 +30,7 @@ class ConfigChangesTest {
                                 StateCodec.entry(state.lastEntry().next(1), evaluation.records())));
         state = state.apply(entry.stamp(), entry.records());
         assertThat(StateCodec.snapshot(StateCodec.snapshot(state))).isEqualTo(state);
-        assertThat(command + " " + evaluation).doesNotContain("secret");
+        assertThat(command + " " + evaluation).doesNotContain("\"secret", "hunter2");
         return evaluation.reply() instanceof Reply.Refused(var failure)
                 ? failure.code().name()
                 : "done";
@@ -59,6 +60,31 @@ class ConfigChangesTest {
         return ConfigDocument.newBuilder().setVersion(version).setText("secret").build();
     }
 
+    private static ConfigDocument entries(long version) {
+        return ConfigDocument.newBuilder()
+                .setVersion(version)
+                .putEntries("a", ByteString.copyFromUtf8("hunter2"))
+                .build();
+    }
+
+    private String putEntries(long read) {
+        return run(
+                new Command.ChangeConfig(
+                        ChangeConfigRequest.newBuilder().setSecrets(entries(read)).build(),
+                        Instant.EPOCH));
+    }
+
+    @Test
+    void holdsNamedSecretsOnlyAtTheirLevel() {
+        form(Level.CLUSTER_CONFIG);
+        assertThat(putEntries(0)).isEqualTo("PRECONDITION_FAILED");
+        run(new Command.RaiseLevel(Level.CLUSTER_SECRETS, CLUSTER));
+        assertThat(putEntries(0)).isEqualTo("done");
+        assertThat(putEntries(0)).isEqualTo("CONDITION_FAILED");
+        assertThat(state.config().secrets().getEntriesMap()).containsOnlyKeys("a");
+        assertThat(state.config().settings().getVersion()).isZero();
+    }
+
     private String put(long read, boolean discards) {
         return run(
                 new Command.ChangeConfig(
@@ -74,7 +100,11 @@ class ConfigChangesTest {
         run(
                 new Command.RestoreConfig(
                         cluster,
-                        new HeldConfig(users(version), ConfigDocument.getDefaultInstance(), 0)));
+                        new HeldConfig(
+                                users(version),
+                                ConfigDocument.getDefaultInstance(),
+                                entries(version),
+                                0)));
         return state.config().users().getVersion();
     }
 
@@ -103,6 +133,7 @@ class ConfigChangesTest {
         assertThat(restore(CLUSTER, 20)).isEqualTo(20);
         assertThat(restore(CLUSTER, 30)).isEqualTo(30);
         assertThat(restore(CLUSTER, 25)).isEqualTo(30);
+        assertThat(state.config().secrets()).isEqualTo(entries(30));
         assertThat(restore(CLUSTER, 1L << 62)).isEqualTo(30);
         assertThat(put(30, false)).isEqualTo("done");
         assertThat(restore(CLUSTER, 40)).isGreaterThan(1000);

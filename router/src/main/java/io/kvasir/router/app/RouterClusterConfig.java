@@ -15,9 +15,11 @@ import io.kvasir.router.config.PrivateFiles;
 import io.kvasir.routing.ControlPlaneCalls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.config.AppliedSettings;
+import io.kvasir.runtime.config.ClusterSecrets;
 import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.config.ConfigFile;
 import io.kvasir.runtime.config.ConfigFollower;
+import io.kvasir.runtime.config.FollowedSecrets;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.Settings;
@@ -42,6 +44,7 @@ final class RouterClusterConfig {
     private final RouterConfig own;
     private final AppliedSettings<RouterConfig> settings;
     private final ConfigFollower follower;
+    private final FollowedSecrets secrets;
     private final PrivateFiles privateFiles;
     private final ClusterUsers users = new ClusterUsers();
     private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
@@ -68,6 +71,7 @@ final class RouterClusterConfig {
                         given -> parse(own, given));
         var leader = parts.add(new ControlPlaneCalls(own.controlPlanes(), tls.credentials()));
         follower = ConfigFollower.open(file(mapCache), true, leader::repeat);
+        secrets = new FollowedSecrets(follower::current, leader::repeat);
         var _ = settings.atStart(follower.current().getSettings());
         var _ = updateUsers(follower.current());
     }
@@ -112,6 +116,10 @@ final class RouterClusterConfig {
         return config.withPorts(own.grpcPort(), own.httpPort(), own.dynamodbPort());
     }
 
+    ClusterSecrets secrets() {
+        return secrets;
+    }
+
     RouterConfig config() {
         return settings.current();
     }
@@ -145,6 +153,7 @@ final class RouterClusterConfig {
         ConfigState state =
                 ConfigState.newBuilder()
                         .setUsers(updateUsers(held))
+                        .setSecrets(secrets.update(held.getSecrets()))
                         .setSettings(settings.update(held.getSettings(), router))
                         .build();
         if (settings.hasApplied(ClusterSetting.ARCHIVES, held.getSettings())) {

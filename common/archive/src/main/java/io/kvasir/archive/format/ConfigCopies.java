@@ -17,11 +17,14 @@ public final class ConfigCopies {
     private ConfigCopies() {}
 
     /// Stores a copy, and deletes its cluster's oldest ones. Does nothing unless the archive is
-    /// encrypted and the cluster holds something.
+    /// encrypted and the cluster holds something. The named secrets are left out: they include the
+    /// archive's next key, which must not be readable with the present one.
     public static void write(BackupStore archive, ClusterConfig config) {
         long version = config.getUsers().getVersion() + config.getSettings().getVersion();
         if (archive.isEncrypted() && version > 0) {
-            archive.put(directory(config.getCluster()) + BackupStore.hex(version), config);
+            archive.put(
+                    directory(config.getCluster()) + BackupStore.hex(version),
+                    config.toBuilder().clearSecrets().build());
             newestFirst(archive, config.getCluster()).skip(COPIES_MAX).forEach(archive::delete);
         }
     }

@@ -94,6 +94,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The machines of `kvasir start` can change their addresses.
     public static final Level MOVING_MACHINES = new Level(11);
 
+    /// The control plane stores named secrets for routers, such as the key of the archive.
+    public static final Level CLUSTER_SECRETS = MOVING_MACHINES;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = MOVING_MACHINES;
 

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The loop that keeps a server's copy of the cluster's users and settings up to date (decision
-/// 54).
+/// The loop that keeps a server's copy of the cluster's users, settings and named secrets up to
+/// date (decision 54). Nodes get only the settings.
 ///
-/// The control plane holds both documents, but servers must start and authorize requests while it
+/// The control plane holds these documents, but servers must start and authorize requests while it
 /// is down, so each keeps a copy on disk. The control plane can also lose its disks. A server that
 /// believed whatever it was told would then drop all users, or accept keys that had been removed.
 ///
@@ -64,6 +64,9 @@ public final class ConfigFollower implements AutoCloseable {
     /// The file in which [#keepIfLost] saves users that a recovered control plane never received.
     private final Path kept;
 
+    /// The same for the named secrets.
+    private final Path keptSecrets;
+
     private final boolean withUsers;
     private final Leader leader;
     private Optional<ClusterConfig> stored = Optional.empty();
@@ -76,6 +79,7 @@ public final class ConfigFollower implements AutoCloseable {
     private ConfigFollower(ConfigFile file, boolean withUsers, Leader leader) {
         this.file = file;
         this.kept = Path.of(file.path() + ".before-recovery");
+        this.keptSecrets = Path.of(file.path() + ".secrets-before-recovery");
         this.withUsers = withUsers;
         this.leader = leader;
     }
@@ -135,7 +139,8 @@ public final class ConfigFollower implements AutoCloseable {
                 FetchConfigRequest.newBuilder()
                         .setSettingsVersion(current.getSettings().getVersion());
         if (withUsers) {
-            request.setUsersVersion(current.getUsers().getVersion());
+            request.setUsersVersion(current.getUsers().getVersion())
+                    .setSecretsVersion(current.getSecrets().getVersion());
         }
         try {
             accept(leader.call(ConfigStoreGrpc.getFetchConfigMethod(), request.build(), TIMEOUT));
@@ -157,14 +162,30 @@ public final class ConfigFollower implements AutoCloseable {
         boolean isBlank =
                 current.getUsers().getVersion() == 0
                         && current.getSettings().getVersion() == 0
+                        && current.getSecrets().getVersion() == 0
+                        && current.getSecretsVersionSeen() == 0
                         && current.getUsersVersionSeen() == 0;
         if (!isBlank && theirs.getCluster() != current.getCluster()) {
             hasDiverged = theirs.getCluster() != 0;
             return;
         }
-        keepIfLost(theirs.getUsers(), response.getRecoveredVersion());
+        keepIfLost(current.getUsers(), theirs.getUsers(), response.getRecoveredVersion(), kept);
+        keepIfLost(
+                current.getSecrets(),
+                theirs.getSecrets(),
+                response.getRecoveredVersion(),
+                keptSecrets);
+        ClusterConfig.Builder merged = theirs.toBuilder();
+        if (current.hasSecrets()) {
+            merged.setSecrets(newer(current.getSecrets(), theirs.getSecrets()));
+        }
         current =
-                theirs.toBuilder()
+                merged.setSecretsVersionSeen(
+                                withUsers
+                                        ? 0
+                                        : Math.max(
+                                                current.getSecretsVersionSeen(),
+                                                theirs.getSecretsVersionSeen()))
                         .setUsers(newer(current.getUsers(), theirs.getUsers()))
                         .setSettings(newer(current.getSettings(), theirs.getSettings()))
                         .setUsersVersionSeen(
@@ -174,7 +195,9 @@ public final class ConfigFollower implements AutoCloseable {
                         .build();
         long ahead =
                 Math.max(
-                        ahead(current.getUsers(), theirs.getUsers()),
+                        Math.max(
+                                ahead(current.getUsers(), theirs.getUsers()),
+                                ahead(current.getSecrets(), theirs.getSecrets())),
                         ahead(current.getSettings(), theirs.getSettings()));
         hasDiverged = ahead > 0 && ahead >= response.getRecoveredVersion();
         if (ahead > 0 && !hasDiverged) {
@@ -182,24 +205,25 @@ public final class ConfigFollower implements AutoCloseable {
         }
     }
 
-    /// Saves the copy in a separate file before its users are overwritten, if they are newer than
-    /// those that a recovered cluster restored, and the cluster's users have been changed since.
-    /// The overwritten version may have removed keys that are now valid again, which an operator
-    /// must check.
-    private void keepIfLost(ConfigDocument next, long recovered) {
-        long own = current.getUsers().getVersion();
+    /// Saves the copy in a separate file before a document is overwritten, if it is newer than the
+    /// one that a recovered cluster restored, and the cluster's has been changed since. The
+    /// overwritten users may have removed keys that are now valid again, and the overwritten
+    /// secrets may hold a key of the archive. An operator must check that.
+    private void keepIfLost(ConfigDocument present, ConfigDocument next, long recovered, Path to) {
+        long own = present.getVersion();
         if (next.getRestoredVersion() < own
                 && own < recovered
                 && recovered < next.getVersion()
-                && !next.getText().equals(current.getUsers().getText())) {
+                && !(next.getText().equals(present.getText())
+                        && next.getEntriesMap().equals(present.getEntriesMap()))) {
             LOG.warn(
-                    "The users were changed after a recovery, without version {} of this server; keeping that in {}",
+                    "The users or secrets were changed after a recovery, without version {} of this server; keeping that in {}",
                     own,
-                    kept);
+                    to);
             try {
-                new ConfigFile(kept).write(current);
+                new ConfigFile(to).write(current);
             } catch (IOException e) {
-                LOG.warn("Cannot write {}: {}", kept, e.toString());
+                LOG.warn("Cannot write {}: {}", to, e.toString());
             }
         }
     }
@@ -217,12 +241,19 @@ public final class ConfigFollower implements AutoCloseable {
     void apply(Function<ClusterConfig, ConfigState> server) {
         ConfigState.Builder next =
                 server.apply(current).toBuilder()
-                        .setUsersVersionSeen(current.getUsersVersionSeen());
+                        .setUsersVersionSeen(current.getUsersVersionSeen())
+                        .setSecretsVersionSeen(current.getSecretsVersionSeen());
         if (next.getUsers().getProblem().isEmpty() && Files.exists(kept)) {
             next.getUsersBuilder()
                     .setProblem(
                             "had users that the recovered control plane did not receive; if they were newer than the restored ones, removed keys may be valid again: check the users, then delete "
                                     + kept);
+        }
+        if (next.getSecrets().getProblem().isEmpty() && Files.exists(keptSecrets)) {
+            next.getSecretsBuilder()
+                    .setProblem(
+                            "had secrets that the recovered control plane did not receive; check the backups and the links to other regions, then delete "
+                                    + keptSecrets);
         }
         String problem = store();
         if (hasDiverged) {
@@ -234,10 +265,12 @@ public final class ConfigFollower implements AutoCloseable {
             next.getSettingsBuilder().setProblem(problem);
             if (withUsers) {
                 next.getUsersBuilder().setProblem(problem);
+                next.getSecretsBuilder().setProblem(problem);
             }
         }
         log("users", state.getUsers(), next.getUsers());
         log("settings", state.getSettings(), next.getSettings());
+        log("secrets", state.getSecrets(), next.getSecrets());
         state = next.build();
     }
 

@@ -2,6 +2,7 @@ package io.kvasir.runtime.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -160,6 +161,28 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
         recoveredVersion = 1000;
 
         assertThat(restart().state().getUsers().getProblem()).isEmpty();
+    }
+
+    @Test
+    void handsItsSecretsBackAndSetsThemAsideIfTheyAreOverwritten() throws IOException {
+        var secrets =
+                ConfigDocument.newBuilder()
+                        .setVersion(12)
+                        .putEntries("a", ByteString.copyFromUtf8("key"));
+        ClusterConfig before = config(1, 10).toBuilder().setSecrets(secrets).build();
+        held = before;
+        restart();
+        held = config(1, 10);
+        recoveredVersion = 1000;
+
+        assertThat(restart().current()).isEqualTo(before);
+        assertThat(restored).containsExactly(before);
+
+        held = held.toBuilder().setSecrets(ConfigDocument.newBuilder().setVersion(1001)).build();
+        assertThat(restart().state().getSecrets().getProblem())
+                .contains("copy.secrets-before-recovery");
+        assertThat(new ConfigFile(directory.resolve("copy.secrets-before-recovery")).read())
+                .contains(before);
     }
 
     @Test
