@@ -3,6 +3,7 @@ package io.kvasir.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.kvasir.access.user.AccessKey;
 import io.kvasir.archive.format.ArchiveKeys;
@@ -28,6 +29,7 @@ import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -287,6 +289,28 @@ class ClusterConfigIT {
                     .untilAsserted(() ->
                             assertThatThrownBy(() -> client.backups().list())
                                     .hasMessageContaining("private to the router"));
+        }
+    }
+
+    /// A named pipe without a writer stands in for a file on a hung mount.
+    @Test
+    void aHungKeyFileDelaysNeitherTheRemovalOfAUserNorARestart() throws Exception {
+        run("table create Orders -p id");
+        AccessKey ann = key("user add ann --allow read-write");
+        awaitWrite(ann, "done");
+        stop("b");
+        run("setting set archives=b=file:@/archive?key-file=@/key");
+        Path key = directory.resolve("key");
+        Files.delete(key);
+        assertThat(new ProcessBuilder("mkfifo", key.toString()).start().waitFor()).isZero();
+        try {
+            assertTimeoutPreemptively(TIMEOUT, () -> start("b"));
+            run("user remove ann");
+            awaitWrite(ann, "UNAUTHENTICATED");
+            assertThat(run("setting list")).contains("cannot apply archives", "did not respond");
+        } finally {
+            // Opening both ends releases the readers.
+            new RandomAccessFile(key.toFile(), "rw").close();
         }
     }
 

@@ -26,10 +26,12 @@ record NodeClusterConfig(ConfigFollower follower, AppliedSettings<NodeConfig> se
 
     /// @param node applies the settings that need no restart
     void follow(InspectionService own, Consumer<NodeConfig> node) {
-        follower.start(held ->
-                ConfigState.newBuilder()
-                        .setSettings(settings.update(held.getSettings(), node))
-                        .build());
+        follower.start(
+                _ -> {},
+                held ->
+                        ConfigState.newBuilder()
+                                .setSettings(settings.update(held.getSettings(), node))
+                                .build());
         own.addCheck(check -> settings.check(check.setConfig(follower.state())));
     }
 }

@@ -2,7 +2,6 @@ package io.kvasir.router.app;
 
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.ClusterUsers;
-import io.kvasir.access.user.Users;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigState;
 import io.kvasir.proto.internal.v1.DocumentState;
@@ -48,6 +47,7 @@ final class RouterClusterConfig {
     private final PrivateFiles privateFiles;
     private final ClusterUsers users = new ClusterUsers();
     private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
+    private volatile long warnedVersion;
 
     /// The configuration that may be copied to the backup archive, with the users' secrets. It is
     /// updated only while this router has applied the cluster's `archives` setting. An operator may
@@ -145,7 +145,8 @@ final class RouterClusterConfig {
                     access.setAuditLevel(changed.security().audit());
                     slow.setThreshold(changed.slowRequest());
                 };
-        parts.add(follower).start(held -> apply(held, router));
+        parts.add(follower)
+                .start(held -> users.update(held.getUsers()), held -> apply(held, router));
         jobs.archiveConfig(() -> archivable);
     }
 
@@ -163,15 +164,19 @@ final class RouterClusterConfig {
     }
 
     private DocumentState updateUsers(ClusterConfig held) {
-        Users before = users.current();
         DocumentState state = users.update(held.getUsers());
-        if (!before.equals(users.current())) {
+        if (state.getVersion() != warnedVersion) {
+            warnedVersion = state.getVersion();
             DynamoDbConfig arns = config().dynamodb();
             users.current()
                     .warnings(new Account(arns.region(), arns.account()))
                     .forEach(warning -> LOG.warn("The cluster's {}", warning));
         }
-        return state.toBuilder().setProblem(problem(state)).build();
+        // A newer version may be in force already, but only this one is stored.
+        return state.toBuilder()
+                .setVersion(held.getUsers().getVersion())
+                .setProblem(problem(state))
+                .build();
     }
 
     private String problem(DocumentState state) {

@@ -2,6 +2,7 @@ package io.kvasir.router.config;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Deadline;
+import io.kvasir.access.oidc.Issuer;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
@@ -10,6 +11,7 @@ import io.kvasir.access.user.AccessKey;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
+import io.kvasir.files.TimedFiles;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -27,7 +29,9 @@ import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.control.ControlPlaneClient;
 import io.kvasir.runtime.config.ClusterSetting;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -91,9 +95,11 @@ public record ConfigEditor(
                             .formatted(bytes, USERS_BYTES_MAX));
         }
         Users users = Users.parse(after);
-        users.roles()
-                .issuers()
-                .forEach(issuer -> issuer.tokenFile().ifPresent(privateFiles::requireApart));
+        // Only new files are checked, so that one that hangs cannot block the removal of a user.
+        List<Issuer> known = issuers(before);
+        users.roles().issuers().stream()
+                .filter(issuer -> !known.contains(issuer))
+                .forEach(issuer -> issuer.tokenFile().ifPresent(this::requireApart));
         for (String id : localKeys) {
             if (users.byKey(id).isPresent()) {
                 throw new InvalidArgumentException(
@@ -107,6 +113,28 @@ public record ConfigEditor(
                 && hasAdministrator(Users.parse(before))) {
             throw new InvalidArgumentException(
                     "nobody could change the users afterwards; first add another with --allow admin");
+        }
+    }
+
+    private static List<Issuer> issuers(String users) {
+        try {
+            return List.copyOf(Users.parse(users).roles().issuers());
+        } catch (InvalidArgumentException unreadable) {
+            return List.of();
+        }
+    }
+
+    private void requireApart(Path file) {
+        try {
+            var _ =
+                    TimedFiles.call(
+                            file,
+                            () -> {
+                                privateFiles.requireApart(file);
+                                return true;
+                            });
+        } catch (IOException e) {
+            throw new InvalidArgumentException("cannot check the tokenFile: " + e.getMessage());
         }
     }
 

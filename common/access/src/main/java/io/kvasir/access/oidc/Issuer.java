@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.net.InetAddresses;
 import io.kvasir.access.syntax.StrictJson;
+import io.kvasir.files.TimedFiles;
 import io.kvasir.model.error.InvalidArgumentException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -14,7 +16,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -39,6 +40,7 @@ public record Issuer(
     static final int RESPONSE_BYTES_MAX = 256 << 10;
     static final int RESPONSE_SECONDS_MAX = 5;
     private static final int TOKEN_BYTES_MAX = 64 << 10;
+    private static final int AUTHORITY_BYTES_MAX = 4 << 20;
 
     /// @throws InvalidArgumentException if a member is invalid
     public static Issuer parse(JsonNode node) {
@@ -141,13 +143,12 @@ public record Issuer(
 
     /// Rejects any other content, such as a private key.
     private static String token(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            String token = new String(in.readNBytes(TOKEN_BYTES_MAX), UTF_8).strip();
-            if (!token.matches("[!-~]+") || in.read() >= 0) {
-                throw new IOException(file + " must hold one token");
-            }
-            return token;
+        byte[] bytes = TimedFiles.read(file, TOKEN_BYTES_MAX + 1);
+        String token = new String(bytes, UTF_8).strip();
+        if (!token.matches("[!-~]+") || bytes.length > TOKEN_BYTES_MAX) {
+            throw new IOException(file + " must hold one token");
         }
+        return token;
     }
 
     HttpResponse<String> send(HttpRequest request) throws IOException {
@@ -181,7 +182,9 @@ public record Issuer(
             }
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            try (InputStream in = Files.newInputStream(authority.get())) {
+            try (InputStream in =
+                    new ByteArrayInputStream(
+                            TimedFiles.read(authority.get(), AUTHORITY_BYTES_MAX))) {
                 for (Certificate each :
                         CertificateFactory.getInstance("X.509").generateCertificates(in)) {
                     store.setCertificateEntry("authority-" + store.size(), each);

@@ -8,12 +8,15 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.files.TimedFiles;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ArchiveFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -50,10 +53,18 @@ public final class BackupStore {
         this.keys = keys;
     }
 
-    /// Reads the archive's key file, if it has one.
+    /// Reads the archive's key file, if it has one. A file that hangs fails after a few seconds.
     public static BackupStore of(Archive archive) {
         return new BackupStore(
-                archive.store(), archive.keyFile().map(ArchiveKeys::read).orElse(ArchiveKeys.NONE));
+                archive.store(), archive.keyFile().map(BackupStore::keys).orElse(ArchiveKeys.NONE));
+    }
+
+    private static ArchiveKeys keys(Path file) {
+        try {
+            return TimedFiles.call(file, () -> ArchiveKeys.read(file));
+        } catch (IOException e) {
+            throw new InvalidArgumentException("cannot read the key file: " + e.getMessage());
+        }
     }
 
     public boolean isEncrypted() {

@@ -1,6 +1,7 @@
 package io.kvasir.archive.store;
 
 import com.google.common.hash.Hashing;
+import io.kvasir.files.TimedFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +47,8 @@ final class S3ObjectStore implements ObjectStore {
 
     /// A whole call, with its retries, may take this many times the timeout of a silent connection.
     private static final int CALL_TIMEOUTS = 4;
+
+    private static final int CREDENTIALS_BYTES_MAX = 1 << 20;
 
     private final S3Client client;
     private final String bucket;
@@ -106,7 +109,9 @@ final class S3ObjectStore implements ObjectStore {
             Profile profile =
                     ProfileFile.builder()
                             .type(ProfileFile.Type.CREDENTIALS)
-                            .content(file)
+                            .content(
+                                    new ByteArrayInputStream(
+                                            TimedFiles.read(file, CREDENTIALS_BYTES_MAX)))
                             .build()
                             .profile("default")
                             .orElseThrow();
@@ -115,7 +120,7 @@ final class S3ObjectStore implements ObjectStore {
             return profile.property("aws_session_token")
                     .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
                     .orElseGet(() -> AwsBasicCredentials.create(id, secret));
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             // The cause could quote the file.
             throw SdkClientException.create(
                     file

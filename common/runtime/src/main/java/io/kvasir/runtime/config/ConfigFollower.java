@@ -14,6 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,8 +31,9 @@ import org.slf4j.LoggerFactory;
 /// is down, so each keeps a copy on disk. The control plane can also lose its disks. A server that
 /// believed whatever it was told would then drop all users, or accept keys that had been removed.
 ///
-/// Every second, the loop fetches from the leader, applies the result to the server, and stores it.
-/// What it does depends on how the leader's documents compare with the copy:
+/// Every second, the loop fetches from the leader and puts the users in force. A second thread then
+/// stores the copy and applies the settings, because a disk or a file that a setting names can
+/// hang. What a fetch does depends on how the leader's documents compare with the copy:
 ///
 /// - *The same or newer*: the copy takes each document that has a higher version.
 /// - *Older, after a recovery*: the copy is from before the recovery, so the server sends it to the
@@ -41,8 +47,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// - The version of each document only increases.
 /// - Once the copy has any content, it accepts documents only from the same cluster.
-/// - A change is applied before it is stored, so a full disk does not keep a removed key valid
-///   while the server runs.
+/// - The fetching thread never waits for the second one, so neither a full or hung disk nor a
+///   setting keeps a removed key valid while the server runs.
 ///
 /// Example: a router has version 40 of the users when all control planes lose their disks. The
 /// empty control planes belong to no cluster, so the router ignores them and keeps serving. An
@@ -52,6 +58,7 @@ public final class ConfigFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /// A caller of the control planes' leader.
     public interface Leader {
@@ -69,12 +76,23 @@ public final class ConfigFollower implements AutoCloseable {
 
     private final boolean withUsers;
     private final Leader leader;
-    private Optional<ClusterConfig> stored = Optional.empty();
+    private volatile Optional<ClusterConfig> stored = Optional.empty();
     private volatile ClusterConfig current = ClusterConfig.getDefaultInstance();
     private volatile ConfigState state = ConfigState.getDefaultInstance();
-    private boolean hasDiverged;
+    private volatile boolean hasDiverged;
     private boolean isFailing;
     private @Nullable Thread thread;
+
+    /// Holds one round at most while another runs, because each round reads the newest copy.
+    private final ExecutorService applier =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(1),
+                    Thread.ofPlatform().daemon().name("kvasir-config-apply").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
 
     private ConfigFollower(ConfigFile file, boolean withUsers, Leader leader) {
         this.file = file;
@@ -115,18 +133,25 @@ public final class ConfigFollower implements AutoCloseable {
         return state;
     }
 
-    /// @param server applies the configuration; called before this returns, and then every second
-    public void start(Function<ClusterConfig, ConfigState> server) {
+    /// Calls both functions before it returns, and then every second.
+    ///
+    /// @param users puts the users in force, and must not block
+    /// @param server applies the rest, and returns the state of all documents. It may block for a
+    ///   few seconds, and may get an older copy than `users` has already received.
+    public void start(Consumer<ClusterConfig> users, Function<ClusterConfig, ConfigState> server) {
+        users.accept(current);
         apply(server);
-        thread = Thread.ofVirtual().name("kvasir-config").start(() -> follow(server));
+        thread = Thread.ofVirtual().name("kvasir-config").start(() -> follow(users, server));
     }
 
-    private void follow(Function<ClusterConfig, ConfigState> server) {
+    private void follow(
+            Consumer<ClusterConfig> users, Function<ClusterConfig, ConfigState> server) {
         try {
             while (true) {
                 Thread.sleep(PERIOD);
                 fetch();
-                apply(server);
+                users.accept(current);
+                applier.execute(() -> apply(server));
             }
         } catch (InterruptedException e) {
             LOG.debug("Stopped following the cluster's configuration");
@@ -237,12 +262,14 @@ public final class ConfigFollower implements AutoCloseable {
         return own.getVersion() > theirs.getVersion() ? own.getVersion() : 0;
     }
 
-    /// Stores the copy last, so that a full disk does not keep a removed key valid.
+    /// Stores the copy first, so that a crash while a setting hangs revives no removed key.
     void apply(Function<ClusterConfig, ConfigState> server) {
+        ClusterConfig held = current;
+        String problem = store(held);
         ConfigState.Builder next =
-                server.apply(current).toBuilder()
-                        .setUsersVersionSeen(current.getUsersVersionSeen())
-                        .setSecretsVersionSeen(current.getSecretsVersionSeen());
+                server.apply(held).toBuilder()
+                        .setUsersVersionSeen(held.getUsersVersionSeen())
+                        .setSecretsVersionSeen(held.getSecretsVersionSeen());
         if (next.getUsers().getProblem().isEmpty() && Files.exists(kept)) {
             next.getUsersBuilder()
                     .setProblem(
@@ -255,7 +282,6 @@ public final class ConfigFollower implements AutoCloseable {
                             "had secrets that the recovered control plane did not receive; check the backups and the links to other regions, then delete "
                                     + keptSecrets);
         }
-        String problem = store();
         if (hasDiverged) {
             problem =
                     "its copy is from another cluster, or newer than the control plane's; to discard it, stop the server and delete "
@@ -274,11 +300,11 @@ public final class ConfigFollower implements AutoCloseable {
         state = next.build();
     }
 
-    private String store() {
+    private String store(ClusterConfig held) {
         try {
-            if (!stored.equals(Optional.of(current))) {
-                file.write(current);
-                stored = Optional.of(current);
+            if (!stored.equals(Optional.of(held))) {
+                file.write(held);
+                stored = Optional.of(held);
             }
             return "";
         } catch (IOException e) {
@@ -307,5 +333,7 @@ public final class ConfigFollower implements AutoCloseable {
             thread.interrupt();
             Uninterruptibles.joinUninterruptibly(thread);
         }
+        applier.shutdownNow();
+        var _ = Uninterruptibles.awaitTerminationUninterruptibly(applier, CLOSE_TIMEOUT);
     }
 }

@@ -18,14 +18,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigFollowerTest implements ConfigFollower.Leader {
     @TempDir Path directory;
-    private ClusterConfig held = config(1, 10);
+    private volatile ClusterConfig held = config(1, 10);
     private long recoveredVersion;
     private int failures;
     private final List<ClusterConfig> restored = new ArrayList<>();
@@ -75,6 +79,30 @@ class ConfigFollowerTest implements ConfigFollower.Leader {
         assertThat(restart().current()).isEqualTo(config(1, 11));
         assertThat(Files.getPosixFilePermissions(file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    @Timeout(60)
+    void putsUsersInForceWhileASettingHangs() throws InterruptedException {
+        BlockingQueue<Long> inForce = new LinkedBlockingQueue<>();
+        Semaphore rounds = new Semaphore(1);
+        try (ConfigFollower follower = ConfigFollower.open(new ConfigFile(file()), true, this)) {
+            follower.start(
+                    config -> inForce.add(config.getUsers().getVersion()),
+                    _ -> {
+                        rounds.acquireUninterruptibly();
+                        return ConfigState.getDefaultInstance();
+                    });
+            while (!rounds.hasQueuedThreads()) {
+                Thread.sleep(10);
+            }
+            held = config(1, 11);
+
+            while (inForce.take() != 11) {
+                assertThat(rounds.hasQueuedThreads()).isTrue();
+            }
+            rounds.release(100);
+        }
     }
 
     @Test
