@@ -6,10 +6,12 @@ import io.kvasir.node.app.NodeConfig;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAddress;
+import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.router.app.RouterConfig;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.TlsConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,7 +36,7 @@ public final class MachineSettings {
     /// The servers' settings that `start` decides, or that would weaken its security.
     private static final Pattern RESERVED =
             Pattern.compile(
-                    "id|data|peers|control-planes|users|map-cache|cluster-config|regions|replication-factor|initial-nodes|dynamodb-(credentials|isolate)|(client-|http-)?tls(-.*)?");
+                    "id|data|peers|control-planes|users|map-cache|cluster-config|regions|replication-factor|initial-nodes|dynamodb-(credentials|isolate)|(http-)?tls(-.*)?|client-tls");
 
     /// A port, with its default.
     public enum Port {
@@ -92,8 +94,11 @@ public final class MachineSettings {
         if (!given.containsKey("host")) {
             given.put("host", HostAddress.find(token));
         }
+        CustomCertificate.resolvePaths(given);
         MachineSettings settings = new MachineSettings(directory, given);
         settings.requireKnown();
+        CustomCertificate.requireValidIfNew(
+                stored(directory).customCertificate(), settings.customCertificate());
         if (directory.has(MachineDirectory.MEMBERS)) {
             settings.requireUnchanged(flags);
         } else {
@@ -207,6 +212,10 @@ public final class MachineSettings {
     /// The `host:port` at which this machine reaches one of its own ports.
     String local(Port port) {
         return (bind().equals(ANY) ? LOOPBACK : host()) + ":" + port(port);
+    }
+
+    TlsFiles customCertificate() {
+        return TlsConfig.clientFiles(own);
     }
 
     Duration certificateLifetime() {

@@ -11,7 +11,6 @@ import io.kvasir.node.app.StorageNode;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.tls.Role;
-import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.router.app.Router;
 import io.kvasir.router.app.RouterConfig;
@@ -108,7 +107,7 @@ public final class RunningMachine implements AutoCloseable {
                         TlsMode.REQUIRE,
                         TlsMode.OFF,
                         directory.tls(),
-                        TlsFiles.NONE);
+                        settings.customCertificate());
         ServerTls ports =
                 ServerTls.start(required, Role.MEMBER, settings.bind(), meters, Optional.of(tls));
         pages =

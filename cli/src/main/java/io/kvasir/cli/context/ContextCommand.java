@@ -192,7 +192,7 @@ public final class ContextCommand {
         });
     }
 
-    private void export(String variable, String value) {
+    public void export(String variable, String value) {
         screen.out().println("export " + variable + "='" + value.replace("'", "'\\''") + "'");
     }
 

@@ -4,10 +4,12 @@ import io.kvasir.cli.context.ContextCommand;
 import io.kvasir.cli.option.Contexts.DynamoDb;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.control.machine.Admissions;
+import io.kvasir.machine.CustomCertificate;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.Polling;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,18 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class EnvCommand implements Callable<Integer> {
+    private static final String OLDER_SDKS =
+"""
+# Older SDKs ignore the endpoint variables and would call AWS, so give them the URL in code. That is
+# Java before 2.28.1, JavaScript before 3.428.0, boto3 before 1.28.0, and `aws` before 2.13.0.\
+""";
+    private static final String JAVA =
+"""
+# Java ignores AWS_CA_BUNDLE, and needs a trust store:
+#   keytool -importcert -noprompt -file %s -keystore kvasir.p12 -storepass changeit
+#   java -Djavax.net.ssl.trustStore=kvasir.p12 -Djavax.net.ssl.trustStorePassword=changeit ...\
+""";
+
     private final Screen screen;
 
     @Option(
@@ -56,12 +70,22 @@ public final class EnvCommand implements Callable<Integer> {
                                         "this machine knows no key of the user '"
                                                 + user
                                                 + "'; see `kvasir user list`"));
-        String url = "https://" + host + ":" + settings.port(MachineSettings.Port.DYNAMODB);
-        new ContextCommand(screen)
-                .export(
-                        new DynamoDb(url, key.getKey(), key.getValue()),
-                        Optional.empty(),
-                        Optional.of(directory.authorities()));
+        Optional<String> custom = CustomCertificate.name(directory);
+        String url =
+                "https://"
+                        + custom.orElse(host)
+                        + ":"
+                        + settings.port(MachineSettings.Port.DYNAMODB);
+        Optional<Path> authority =
+                Optional.of(directory.authorities()).filter(_ -> custom.isEmpty());
+        ContextCommand variables = new ContextCommand(screen);
+        variables.export(
+                new DynamoDb(url, key.getKey(), key.getValue()), Optional.empty(), authority);
+        variables.export("AWS_ENDPOINT_URL_STS", url);
+        variables.export("AWS_ENDPOINT_URL_APPLICATION_AUTO_SCALING", url);
+        // Standard output stays a list of variables, for the programs that read it.
+        screen.err().println(OLDER_SDKS);
+        authority.ifPresent(file -> screen.err().println(JAVA.formatted(file)));
         return 0;
     }
 }

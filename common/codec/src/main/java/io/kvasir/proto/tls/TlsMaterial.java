@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,6 +35,7 @@ public final class TlsMaterial implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsMaterial.class);
     private static final Duration RELOAD_PERIOD = Duration.ofSeconds(10);
+    private static final long FIRST_READ_SECONDS = 5;
 
     /// The authentication type that the JDK passes to trust managers in TLS 1.3.
     private static final String AUTHENTICATION_TYPE = "UNKNOWN";
@@ -56,15 +58,15 @@ public final class TlsMaterial implements AutoCloseable {
     private volatile X509ExtendedTrustManager trust;
     private Content loaded;
     private volatile String loggedFailure = "";
-    private BiFunction<X509Certificate, X509Certificate, Optional<String>> renewalCheck =
+    private volatile BiFunction<X509Certificate, X509Certificate, Optional<String>> renewalCheck =
             (current, next) -> Optional.empty();
     private List<String> loggedWarnings = List.of();
 
-    private TlsMaterial(TlsFiles files, Optional<Role> role, boolean checksDates) {
+    private TlsMaterial(TlsFiles files, Optional<Role> role, boolean checksDates, Content first) {
         this.checksDates = checksDates;
         this.files = files;
         this.role = role;
-        use(Content.read(files));
+        use(first);
         logWarnings();
     }
 
@@ -83,16 +85,37 @@ public final class TlsMaterial implements AutoCloseable {
     /// Loads the files of a machine whose peers check only its key. Only [#reload] reads them
     /// again.
     public static TlsMaterial loadIgnoringDates(TlsFiles files) {
-        return new TlsMaterial(files, Optional.empty(), false);
+        return new TlsMaterial(files, Optional.empty(), false, Content.read(files));
     }
 
     static TlsMaterial load(TlsFiles files, Optional<Role> role, Duration period) {
-        TlsMaterial material = new TlsMaterial(files, role, true);
-        Thread.ofPlatform()
-                .daemon()
-                .name("kvasir-tls-reload")
-                .start(() -> material.reloadEvery(period));
+        TlsMaterial material = new TlsMaterial(files, role, true, Content.read(files));
+        inBackground(() -> material.reloadEvery(period));
         return material;
+    }
+
+    /// Loads a certificate that its server can start without. If the files are invalid, or reading
+    /// them hangs, the result has no certificate and [#isStale], until a reload succeeds.
+    public static TlsMaterial loadWhenValid(TlsFiles files) {
+        TlsMaterial material =
+                new TlsMaterial(files, Optional.empty(), true, Content.read(TlsFiles.NONE));
+        material.loggedFailure = "not read yet";
+        CompletableFuture<Boolean> tried = new CompletableFuture<>();
+        inBackground(() -> {
+            material.reload();
+            tried.complete(true);
+            material.reloadEvery(RELOAD_PERIOD);
+        });
+        if (!tried.completeOnTimeout(false, FIRST_READ_SECONDS, TimeUnit.SECONDS).join()) {
+            LOG.warn(
+                    "Starting without {}, which cannot be read yet",
+                    files.certificate().orElseThrow());
+        }
+        return material;
+    }
+
+    private static void inBackground(Runnable reloads) {
+        Thread.ofPlatform().daemon().name("kvasir-tls-reload").start(reloads);
     }
 
     private void reloadEvery(Duration period) {
@@ -131,7 +154,7 @@ public final class TlsMaterial implements AutoCloseable {
 
     /// @param check given the current and a reloaded certificate, returns a reason to reject the
     ///   latter
-    public synchronized void checkRenewals(
+    public void checkRenewals(
             BiFunction<X509Certificate, X509Certificate, Optional<String>> check) {
         renewalCheck = check;
     }

@@ -30,15 +30,24 @@ record CertificateNames(List<String> dnsNames, List<String> addresses, List<Stri
                         .toList());
     }
 
+    /// The first alternative name. In a machine's certificate, that is the machine's host.
+    static Optional<String> first(X509Certificate certificate) {
+        return alternatives(certificate).findFirst().map(name -> String.valueOf(name.get(1)));
+    }
+
     private static List<String> alternatives(X509Certificate certificate, int type) {
+        return alternatives(certificate)
+                .filter(name -> name.getFirst().equals(type))
+                .map(name -> String.valueOf(name.get(1)))
+                .toList();
+    }
+
+    private static Stream<List<?>> alternatives(X509Certificate certificate) {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
-                    .flatMap(Collection::stream)
-                    .filter(name -> name.getFirst().equals(type))
-                    .map(name -> String.valueOf(name.get(1)))
-                    .toList();
+                    .flatMap(Collection::stream);
         } catch (CertificateParsingException _) {
-            return List.of();
+            return Stream.empty();
         }
     }
 
@@ -68,7 +77,7 @@ record CertificateNames(List<String> dnsNames, List<String> addresses, List<Stri
         return Stream.concat(dnsNames.stream(), addresses.stream()).toList();
     }
 
-    private boolean covers(String host) {
+    boolean covers(String host) {
         Optional<InetAddress> address = literal(host);
         return address.isPresent()
                 ? addresses.stream().map(CertificateNames::literal).anyMatch(address::equals)

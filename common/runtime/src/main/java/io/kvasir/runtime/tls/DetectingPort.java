@@ -18,21 +18,28 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SniHandler;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// A port that distinguishes TLS from plain text by the first byte of each connection.
 ///
+/// @param byName chooses the context by the name that a client asks for, if the port has a second
+///   certificate
 /// @param required whether plain text is rejected
 /// @param checksRoles whether gRPC calls are subject to `RoleRules`
 /// @param members tracks the connections, if only members may keep one
 record DetectingPort(
         PortContexts contexts,
+        Optional<Function<String, SslContext>> byName,
         HandshakeThreads handshakes,
         boolean required,
         boolean checksRoles,
@@ -51,6 +58,10 @@ record DetectingPort(
             "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n"
                     + ("Content-Length: " + TLS_REQUIRED.length() + "\r\n\r\n")
                     + TLS_REQUIRED;
+
+    /// Netty's default limit for a handshake, which here also limits the wait for its first
+    /// message.
+    private static final long HELLO_TIMEOUT_MILLIS = 10_000;
 
     @Override
     public void install(Channel channel) {
@@ -81,6 +92,40 @@ record DetectingPort(
                 });
     }
 
+    /// Adds TLS after the given handler.
+    private void startTls(ChannelHandlerContext context, SslContext ssl) {
+        SocketAddress peer = context.channel().remoteAddress();
+        var _ =
+                handshakes
+                        .addAfter(context, ssl)
+                        .handshakeFuture()
+                        .addListener(done -> {
+                            if (!done.isSuccess()) {
+                                connections.rejected(peer, String.valueOf(done.cause()));
+                            } else {
+                                members.ifPresent(all -> all.track(context.channel()));
+                            }
+                        });
+    }
+
+    /// Waits for the client's hello, and starts TLS with the certificate for the name in it.
+    private final class NameReader extends SniHandler {
+        NameReader(Function<String, SslContext> choice) {
+            super(
+                    (@Nullable String name) ->
+                            name == null ? contexts.current() : choice.apply(name),
+                    HandshakeThreads.HELLO_BYTES_MAX,
+                    HELLO_TIMEOUT_MILLIS);
+        }
+
+        @Override
+        protected void replaceHandler(
+                ChannelHandlerContext context, @Nullable String name, SslContext ssl) {
+            startTls(context, ssl);
+            context.pipeline().remove(this);
+        }
+    }
+
     private abstract class Detector extends ByteToMessageDecoder {
         private boolean rejected;
 
@@ -97,17 +142,11 @@ record DetectingPort(
                 in.skipBytes(in.readableBytes());
             } else if (in.getByte(in.readerIndex()) == HANDSHAKE) {
                 accept(context, true);
-                var _ =
-                        handshakes
-                                .addAfter(context, contexts.current())
-                                .handshakeFuture()
-                                .addListener(done -> {
-                                    if (!done.isSuccess()) {
-                                        connections.rejected(peer, String.valueOf(done.cause()));
-                                    } else {
-                                        members.ifPresent(all -> all.track(context.channel()));
-                                    }
-                                });
+                if (byName.isPresent()) {
+                    context.pipeline().addAfter(context.name(), null, new NameReader(byName.get()));
+                } else {
+                    startTls(context, contexts.current());
+                }
                 context.pipeline().remove(this);
             } else if (required) {
                 rejected = true;

@@ -30,8 +30,10 @@ final class PortContexts {
         this.material = material;
         this.preferred = preferred;
         this.options = options;
-        // The library loads now, and not on a network thread.
-        var _ = current();
+        if (!material.chain().isEmpty()) {
+            // The library loads now, and not on a network thread.
+            var _ = current();
+        }
     }
 
     SslContext current() {

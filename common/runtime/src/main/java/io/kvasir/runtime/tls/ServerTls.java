@@ -17,6 +17,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.net.InetAddress;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
@@ -86,7 +88,10 @@ public final class ServerTls implements AutoCloseable {
                                         ? Optional.of(TlsMaterial.load(config.files(), role))
                                         : loadIf(listens, config.files()));
         try {
-            forClients = loadIf(listens, config.clientFiles());
+            forClients =
+                    members.isPresent() && config.clientFiles().certificate().isPresent()
+                            ? Optional.of(TlsMaterial.loadWhenValid(config.clientFiles()))
+                            : loadIf(listens, config.clientFiles());
         } catch (RuntimeException e) {
             own.ifPresent(TlsMaterial::close);
             throw e;
@@ -212,10 +217,10 @@ public final class ServerTls implements AutoCloseable {
     }
 
     private void bindExpiry(String certificate, Supplier<Optional<Instant>> expiry) {
-        if (expiry.get().isPresent()) {
+        if (expiry.get().isPresent() || (members.isPresent() && certificate.equals("client"))) {
             Gauge.builder(
                             "kvasir.tls.certificate.remaining.days",
-                            () -> daysUntil(expiry.get().orElseThrow()))
+                            () -> expiry.get().map(ServerTls::daysUntil).orElse(0.0))
                     .description("Days until the certificate in use expires")
                     .tag("certificate", certificate)
                     .register(registry);
@@ -388,14 +393,29 @@ public final class ServerTls implements AutoCloseable {
             return PortTls.OFF;
         }
         boolean mutual = role == Role.MEMBER && name.equals(GRPC);
+        Function<TlsMaterial, PortContexts> serving =
+                each ->
+                        new PortContexts(
+                                name,
+                                each,
+                                mutual ? betweenServers() : preferred,
+                                ssl -> configure(ssl, mutual, protocols));
+        // A machine keeps the cluster's certificate beside a custom one.
         PortContexts contexts =
-                new PortContexts(
-                        name,
-                        material.orElseThrow(),
-                        mutual ? betweenServers() : preferred,
-                        ssl -> configure(ssl, mutual, protocols));
+                serving.apply(members.map(MemberTls::material).orElseGet(material::orElseThrow));
+        Optional<Function<String, SslContext>> byName =
+                forClients
+                        .filter(_ -> members.isPresent() && !mutual)
+                        .map(custom -> {
+                            var choice =
+                                    new CertificateChoice(
+                                            own.orElseThrow(), custom, name.equals(GRPC));
+                            PortContexts other = serving.apply(custom);
+                            return host -> (choice.isCustom(host) ? other : contexts).current();
+                        });
         return new DetectingPort(
                 contexts,
+                byName,
                 new HandshakeThreads(name),
                 mode == TlsMode.REQUIRE,
                 mutual,

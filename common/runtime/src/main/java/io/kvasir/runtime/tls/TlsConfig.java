@@ -53,7 +53,12 @@ public record TlsConfig(
         return read(
                 settings,
                 settings.choice("client-tls", TlsMode.OFF, LISTENER_MODES),
-                readFiles(settings, "client-tls", Optional.empty()));
+                clientFiles(settings));
+    }
+
+    /// The separate certificate for clients; `NONE` if the settings name none.
+    public static TlsFiles clientFiles(Settings settings) {
+        return readFiles(settings, "client-tls", Optional.empty());
     }
 
     private static TlsConfig read(Settings settings, TlsMode clientMode, TlsFiles clientFiles) {

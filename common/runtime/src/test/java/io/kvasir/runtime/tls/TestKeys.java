@@ -11,6 +11,7 @@ import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -29,7 +30,8 @@ final class TestKeys {
     /// Writes or replaces `NAME.crt` and `NAME.key`. The authority file `all.crt` trusts all that
     /// were written.
     @SuppressWarnings("JavaUtilDate")
-    static TlsFiles write(Path directory, String name, String algorithm, int bits)
+    static TlsFiles write(
+            Path directory, String name, String algorithm, int bits, String... dnsNames)
             throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(bits);
@@ -41,6 +43,12 @@ final class TestKeys {
                     case "RSA" -> "SHA256withRSA";
                     default -> algorithm;
                 };
+        GeneralName[] names =
+                Stream.concat(
+                                Stream.of(dnsNames)
+                                        .map(each -> new GeneralName(GeneralName.dNSName, each)),
+                                Stream.of(new GeneralName(GeneralName.iPAddress, HOST)))
+                        .toArray(GeneralName[]::new);
         Instant now = Instant.now();
         var certificate =
                 new JcaX509v3CertificateBuilder(
@@ -51,9 +59,7 @@ final class TestKeys {
                                 subject,
                                 pair.getPublic())
                         .addExtension(
-                                Extension.subjectAlternativeName,
-                                false,
-                                new GeneralNames(new GeneralName(GeneralName.iPAddress, HOST)))
+                                Extension.subjectAlternativeName, false, new GeneralNames(names))
                         .build(new JcaContentSignerBuilder(signature).build(pair.getPrivate()));
         return TlsFiles.of(
                 pem(
