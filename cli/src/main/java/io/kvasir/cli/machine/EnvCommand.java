@@ -34,7 +34,7 @@ public final class EnvCommand implements Callable<Integer> {
     private static final String JAVA =
 """
 # Java ignores AWS_CA_BUNDLE, and needs a trust store:
-#   keytool -importcert -noprompt -file %s -keystore kvasir.p12 -storepass changeit
+#   keytool -importcert -noprompt -file "$AWS_CA_BUNDLE" -keystore kvasir.p12 -storepass changeit
 #   java -Djavax.net.ssl.trustStore=kvasir.p12 -Djavax.net.ssl.trustStorePassword=changeit ...\
 """;
 
@@ -85,7 +85,7 @@ public final class EnvCommand implements Callable<Integer> {
         variables.export("AWS_ENDPOINT_URL_APPLICATION_AUTO_SCALING", url);
         // Standard output stays a list of variables, for the programs that read it.
         screen.err().println(OLDER_SDKS);
-        authority.ifPresent(file -> screen.err().println(JAVA.formatted(file)));
+        authority.ifPresent(_ -> screen.err().println(JAVA));
         return 0;
     }
 }
