@@ -1,19 +1,12 @@
 package io.kvasir.control.app;
 
 import io.kvasir.control.log.CommandLog;
-import io.kvasir.control.log.CommandResult;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.FleetPlanner;
-import io.kvasir.control.machine.FleetPlanner.Step;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
-import io.kvasir.control.state.Command;
-import io.kvasir.control.state.Registry;
-import io.kvasir.control.state.Reply;
-import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.Machine;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +24,7 @@ final class FleetLoop implements AutoCloseable {
     private static final Duration SILENCE_MIN = Duration.ofSeconds(20);
 
     private final LiveCluster cluster;
-    private final CommandLog commands;
+    private final FleetSteps steps;
     private final VoterChanges voters;
     private final Supplier<Duration> repairAfter;
     private final Map<String, Long> silentSinceNanos = new HashMap<>();
@@ -44,7 +37,7 @@ final class FleetLoop implements AutoCloseable {
             VoterChanges voters,
             Supplier<Duration> repairAfter) {
         this.cluster = cluster;
-        this.commands = commands;
+        this.steps = new FleetSteps(commands::await, voters);
         this.voters = voters;
         this.repairAfter = repairAfter;
     }
@@ -73,19 +66,9 @@ final class FleetLoop implements AutoCloseable {
         }
     }
 
-    /// Takes one step of the plan: the first that does not throw.
     private void round() throws InterruptedException {
         Fleet fleet = fleet();
-        List<String> failures = new ArrayList<>();
-        for (Step step : FleetPlanner.plan(fleet, silent(fleet))) {
-            try {
-                take(step);
-                return;
-            } catch (RuntimeException e) {
-                failures.add(step + ": " + e.getMessage());
-            }
-        }
-        String failure = String.join("; ", failures);
+        String failure = String.join("; ", steps.takeOne(FleetPlanner.plan(fleet, silent(fleet))));
         if (!failure.isEmpty() && !failure.equals(loggedFailure)) {
             LOG.info("Retrying {}", failure);
         }
@@ -106,21 +89,6 @@ final class FleetLoop implements AutoCloseable {
         return absent.stream()
                 .filter(id -> now - silentSinceNanos.getOrDefault(id, now) > limit)
                 .toList();
-    }
-
-    /// Takes a step. A command that is rejected needs no handling here: if it is still needed, the
-    /// next plan contains it again.
-    private void take(Step step) throws InterruptedException {
-        switch (step) {
-            case Step.Store(Registry next, String reason) -> {
-                if (commands.await(new Command.ReplaceRegistry(next.version() - 1, next))
-                        instanceof CommandResult.Replied(Reply.Done _)) {
-                    LOG.info("{}", reason);
-                }
-            }
-            case Step.Run(Command command) -> commands.await(command);
-            case Step.Vote(String id, boolean adds) -> voters.change(new NodeId(id), adds);
-        }
     }
 
     @Override
