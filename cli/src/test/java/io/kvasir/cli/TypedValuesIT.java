@@ -213,7 +213,7 @@ class TypedValuesIT {
                             "would delete 1 of 2 items:",
                             "{\"id\":\"10002\"}",
                             "[y/N]",
-                            "nothing was deleted");
+                            "nothing was changed");
         } finally {
             terminal.destroy();
         }

@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The confirmation prompt before an irreversible deletion. It appears only on a terminal.
+/// The confirmation prompt before an irreversible change. It appears only on a terminal.
 public final class Confirmation {
     @Option(
             names = {"-y", "--yes"},
@@ -32,7 +32,7 @@ public final class Confirmation {
         if (input != null && input.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
             return true;
         }
-        screen.err().println("nothing was deleted");
+        screen.err().println("canceled; nothing was changed");
         return false;
     }
 }
