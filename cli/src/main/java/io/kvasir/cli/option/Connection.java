@@ -47,6 +47,8 @@ public final class Connection {
     private static final String ENDPOINT_DEFAULT = "127.0.0.1:7400";
     private static final String WHAT_TO_DO =
             "Start a cluster with: kvasir dev, or pass a router's gRPC address with --endpoint";
+    private static final String MACHINE_STOPPED =
+            "This machine is not running: start it with `systemctl start kvasir`, or with `kvasir start` without the package";
     private static final int PORT_MAX = 65_535;
     private static final Pattern HOST_AND_PORT =
             Pattern.compile("(\\[[^\\]]+]|[^:/\\[\\]\\s]+):([0-9]{1,5})");
@@ -176,7 +178,10 @@ public final class Connection {
         List<String> endpoints = destination.endpoints();
         if (areAbsent(endpoints)) {
             throw new NoClusterException(
-                    "nothing listens at " + String.join(", ", endpoints) + ". " + WHAT_TO_DO);
+                    "nothing listens at "
+                            + String.join(", ", endpoints)
+                            + ". "
+                            + whatToDo(destination));
         }
         return client(destination, TIMEOUT_DEFAULT);
     }
@@ -192,9 +197,23 @@ public final class Connection {
                             "nothing listens at "
                                     + String.join(", ", endpoints)
                                     + " yet; still trying. "
-                                    + WHAT_TO_DO);
+                                    + whatToDo(destination));
         }
         return client(destination, timeout);
+    }
+
+    /// On a member, another cluster would not help, and could take the machine's ports.
+    private static String whatToDo(Destination destination) {
+        MachineDirectory machine = MachineDirectory.usual(System.getenv());
+        boolean isLocal =
+                destination.isFallback()
+                        || destination.endpoints().equals(machine.endpoint().stream().toList());
+        return isLocal && machine.isMember() ? MACHINE_STOPPED : WHAT_TO_DO;
+    }
+
+    /// Whether `--timeout` is given, which asks to wait for the cluster.
+    public boolean hasTimeout() {
+        return timeoutSeconds != null;
     }
 
     /// Opens a client of one router of the same cluster, with the same TLS settings and
