@@ -8,6 +8,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.v1.HealthReport;
 import java.time.Duration;
 import java.util.Locale;
@@ -94,7 +95,7 @@ public final class HealthCommand implements Callable<Integer> {
 
     static String text(HealthReport report) {
         return report.getVerdict().name().toLowerCase(Locale.ROOT)
-                + report.getProblemsList().stream()
+                + HealthAdvice.shown(report).stream()
                         .map(each ->
                                 "%n  %s%n    next: %s"
                                         .formatted(each.getReason(), each.getNextStep()))

@@ -1,5 +1,6 @@
 package io.kvasir.proto;
 
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.HealthReport.Verdict;
@@ -40,11 +41,13 @@ public final class HealthReports {
     }
 
     /// The report of a control plane that has no leader, and so knows nothing of the partitions.
-    public static HealthReport withoutControlPlane() {
-        return of(
-                List.of(
-                        noControlPlane(
-                                "it has no leader; `kvasir cluster health` checks the partitions")));
+    public static HealthReport withoutControlPlane(Deployment deployment) {
+        return HealthAdvice.fitted(
+                of(
+                        List.of(
+                                noControlPlane(
+                                        "it has no leader; `kvasir cluster health` checks the partitions"))),
+                deployment);
     }
 
     public static HealthProblem noControlPlane(String cause) {
@@ -52,7 +55,7 @@ public final class HealthReports {
                 "control-plane-unavailable",
                 "tables cannot be changed and nothing is repaired, because the control plane is unavailable: "
                         + cause,
-                "start a majority of the control planes with their own data; if their disks are lost, see `kvasir machine recover --help` under `kvasir start`, and `kvasir cluster recover --help` otherwise");
+                "start a majority of the control planes with their own data; if their disks are lost, see `kvasir cluster recover --help`");
     }
 
     /// @param tables some of the affected tables

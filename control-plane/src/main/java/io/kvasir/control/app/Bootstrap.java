@@ -2,6 +2,7 @@ package io.kvasir.control.app;
 
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.log.ControlStateMachine;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.partition.ReplicaId;
@@ -42,6 +43,7 @@ final class Bootstrap {
     private final ControlStateMachine stateMachine;
     private final PeerClient client;
     private final PeersService service;
+    private final Deployment deployment;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /// @param peers all members, this one included
@@ -51,13 +53,15 @@ final class Bootstrap {
             ReplicationServer server,
             ControlStateMachine stateMachine,
             PeerClient client,
-            PeersService service) {
+            PeersService service,
+            Deployment deployment) {
         this.self = self;
         this.peers = peers;
         this.server = server;
         this.stateMachine = stateMachine;
         this.client = client;
         this.service = service;
+        this.deployment = deployment;
     }
 
     /// Opens the log, first waiting for the other members if there is no log yet.
@@ -69,8 +73,7 @@ final class Bootstrap {
         }
         if (!stateMachine.durablePosition().equals(LogPosition.NONE)) {
             throw new IllegalStateException(
-                    "the data directory has a snapshot but no Raft log; empty it so that the member is "
-                            + "rebuilt from the others");
+                    "the data directory has a snapshot but no Raft log; " + deployment.rebuild());
         }
         for (int pauses = 0; ; pauses++) {
             Map<String, IdentifyResponse> responses = query();

@@ -23,6 +23,7 @@ import io.kvasir.control.service.MaintenanceService;
 import io.kvasir.control.service.MemberAddresses;
 import io.kvasir.control.service.Servers;
 import io.kvasir.control.service.TlsReports;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -219,7 +220,7 @@ public final class ControlPlane implements AutoCloseable {
                 StoredMembers.otherOwner(raftDirectory(config), GroupId.CONTROL_PLANE, self);
         if (owner.isPresent()) {
             throw new InvalidArgumentException(
-                    "the data directory %s belongs to control plane %s, but the setting id is %s; restore the id, or use an empty directory"
+                    "the data directory %s belongs to control plane %s, but the setting id is %s; restore the id, or the directory that belongs to it"
                             .formatted(config.data(), owner.get(), config.id()));
         }
     }
@@ -282,7 +283,7 @@ public final class ControlPlane implements AutoCloseable {
                         new SecureRandom());
         closing.add(core.commands);
         Reconciler reconciler = closing.add(core.reconciler);
-        Console console = console(parts, reconciler, closing);
+        Console console = console(parts, reconciler, process.deployment(), closing);
         PeersService peersService = peersService(parts, console);
         VoterChanges membership = voterChanges(parts, peersService, signer.isPresent());
         List<BindableService> services = services(parts, core, peersService, membership);
@@ -306,7 +307,7 @@ public final class ControlPlane implements AutoCloseable {
         ServerHost.HttpPort admin = admin(parts, process, console, closing);
         closing.add(core.publisher);
         closing.add(parts.routers());
-        form(parts, peersService, closing);
+        form(parts, peersService, process.deployment(), closing);
         closing.add(membership).start();
         rpc.setServing(true);
         return new ControlPlane(parts, closing, rpc, admin);
@@ -434,7 +435,8 @@ public final class ControlPlane implements AutoCloseable {
         return file::current;
     }
 
-    private static Console console(Parts parts, Reconciler reconciler, Closing closing) {
+    private static Console console(
+            Parts parts, Reconciler reconciler, Deployment deployment, Closing closing) {
         HistoryRecorder heat = closing.add(HistoryRecorder.start(parts.cluster(), HEAT_PERIOD));
         Documents documents =
                 new Documents(
@@ -452,7 +454,8 @@ public final class ControlPlane implements AutoCloseable {
                 parts.client()::showConsole,
                 parts.routers(),
                 DataAccess.of(parts.config().hasUsers(), parts.config().consoleData()),
-                parts.config().consoleTableChanges());
+                parts.config().consoleTableChanges(),
+                deployment);
     }
 
     private static List<BindableService> services(
@@ -484,7 +487,8 @@ public final class ControlPlane implements AutoCloseable {
         return services;
     }
 
-    private static void form(Parts parts, PeersService peersService, Closing closing) {
+    private static void form(
+            Parts parts, PeersService peersService, Deployment deployment, Closing closing) {
         Bootstrap formation =
                 new Bootstrap(
                         parts.self(),
@@ -492,7 +496,8 @@ public final class ControlPlane implements AutoCloseable {
                         parts.replication(),
                         parts.stateMachine(),
                         parts.client(),
-                        peersService);
+                        peersService,
+                        deployment);
         Thread thread =
                 Thread.ofVirtual().name("control-formation").start(() -> enter(formation, parts));
         closing.add(() -> {

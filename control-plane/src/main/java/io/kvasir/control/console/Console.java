@@ -2,6 +2,7 @@ package io.kvasir.control.console;
 
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.runtime.http.Page;
 import io.kvasir.runtime.json.Json;
@@ -63,6 +64,7 @@ public final class Console implements Page.Source {
     private final RouterLinks routers;
     private final DataAccess access;
     private final boolean changesTables;
+    private final Deployment deployment;
 
     public Console(
             LeaderGate gate,
@@ -70,7 +72,9 @@ public final class Console implements Page.Source {
             Peers peers,
             RouterLinks routers,
             DataAccess access,
-            boolean changesTables) {
+            boolean changesTables,
+            Deployment deployment) {
+        this.deployment = deployment;
         this.changesTables = changesTables;
         this.routers = routers;
         this.access = access;
@@ -156,8 +160,8 @@ public final class Console implements Page.Source {
         return leader.isPresent() ? peers.query(leader.get(), name, query) : withoutLeader();
     }
 
-    private static ApiResponse withoutLeader() {
-        Json health = Json.raw(ProtoJson.print(HealthReports.withoutControlPlane()));
+    private ApiResponse withoutLeader() {
+        Json health = Json.raw(ProtoJson.print(HealthReports.withoutControlPlane(deployment)));
         Json document =
                 Json.object().put("error", "the control plane has no leader").put("health", health);
         return new ApiResponse(503, document.bytes());

@@ -1,5 +1,6 @@
 package io.kvasir.control.health;
 
+import io.kvasir.control.health.MachineSummary.Finding;
 import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.observed.NodeReport;
@@ -16,9 +17,11 @@ import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.proto.v1.MachineStatus.State;
 import io.kvasir.replication.ReplicaStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,18 +42,15 @@ public final class ClusterHealth {
     /// Bounds the search for affected tables.
     private static final int PARTITIONS_SEARCHED_MAX = 100;
 
-    /// The next step for any server of a machine of `kvasir start` that is down. The advice for
-    /// separate servers is harmful there: with an empty directory, a machine founds a new cluster.
-    public static final String MACHINE_DOWN =
-            "start the machine with its own data directory; if it is gone for good, run `kvasir machine remove` and join another";
-
     private final ClusterSnapshot snapshot;
     private final PlacementLimits limits;
+    private final MachineSummary machines;
     private final List<HealthProblem> problems = new ArrayList<>();
 
     private ClusterHealth(ClusterSnapshot snapshot, PlacementLimits limits) {
         this.snapshot = snapshot;
         this.limits = limits;
+        machines = new MachineSummary(snapshot);
     }
 
     /// @param snapshot that of the control plane's leader
@@ -79,47 +79,70 @@ public final class ClusterHealth {
         health.noteHeldLevel();
         snapshot.inMaintenance().forEach(health::noteMaintenance);
         health.problems.addAll(reported);
-        return HealthReports.of(health.problems);
+        HealthReport report =
+                HealthAdvice.fitted(
+                        HealthReports.of(health.problems),
+                        snapshot.state().registry().deployment());
+        return report.hasSummary()
+                ? health.machines.addTo(report, limits.replicationFactor(snapshot.state()))
+                : report;
     }
 
     private void checkServers() {
-        boolean hasMachines = !snapshot.state().registry().machines().isEmpty();
-        add(
-                "node-down",
-                "node",
-                nodes(node ->
-                        snapshot.health(node.id()) == NodeHealth.DEAD && !isDrained(node.id())),
-                "down",
-                hasMachines
-                        ? MACHINE_DOWN
-                        : "start the node; if it is gone for good, run `kvasir node drain` and `kvasir node remove`");
-        add(
-                "control-plane-down",
-                "control plane",
+        List<NodeId> dead = undrained(NodeHealth.DEAD);
+        List<NodeId> unseen = undrained(NodeHealth.UNKNOWN);
+        List<NodeId> full = nodes(this::isNearlyFull);
+        List<String> silent =
                 snapshot.observed().controlPlanes().levels().entrySet().stream()
                         .filter(each -> each.getValue().isEmpty())
                         .map(Map.Entry::getKey)
-                        .toList(),
+                        .toList();
+        add(
+                "node-down",
+                "node",
+                dead,
                 "down",
-                hasMachines
-                        ? MACHINE_DOWN
-                        : "start it, with an empty data directory if its disk is lost; if it is gone for good, run `kvasir control-plane remove`");
+                "start the node; if it is gone for good, run `kvasir node drain` and `kvasir node remove`");
+        add(
+                "control-plane-down",
+                "control plane",
+                silent,
+                "down",
+                "start it, with an empty data directory if its disk is lost; if it is gone for good, run `kvasir control-plane remove`");
         add(
                 "disk-full",
                 "node",
-                nodes(this::isNearlyFull),
+                full,
                 "with a nearly full disk",
                 "delete data, enlarge the disk or add nodes; a partition rejects writes unless most of its replicas have free space");
         add(
                 "starting",
                 "node",
-                nodes(node ->
-                        snapshot.health(node.id()) == NodeHealth.UNKNOWN && !isDrained(node.id())),
+                unseen,
                 "not yet seen by the control plane's new leader",
                 "check again in a few seconds");
+        machines.record(Finding.DOWN, dead, "");
+        machines.record(Finding.DOWN, deadMembers(), "");
+        machines.record(Finding.CONTROL_PLANE_DOWN, silent, "");
+        machines.record(Finding.DISK_FULL, full, "");
+        machines.record(Finding.UNSEEN, unseen, "");
+    }
+
+    private List<NodeId> undrained(NodeHealth health) {
+        return nodes(node -> snapshot.health(node.id()) == health && !isDrained(node.id()));
+    }
+
+    /// Unlike a separate node, a member is missed even if it is drained or has never registered.
+    private List<NodeId> deadMembers() {
+        return snapshot.state().registry().machines().stream()
+                .filter(each -> each.getState() != State.REMOVED)
+                .map(each -> new NodeId(each.getId()))
+                .filter(node -> snapshot.health(node) == NodeHealth.DEAD)
+                .toList();
     }
 
     private void addSlow(NodeId node, Outlier outlier) {
+        machines.record(Finding.SLOW, List.of(node), ": " + outlier.describe());
         add(
                 "node-slow",
                 "node",
@@ -275,6 +298,7 @@ public final class ClusterHealth {
 
     private void noteMaintenance(NodeId node) {
         Instant end = snapshot.maintenanceEnd(node).orElseThrow();
+        machines.record(Finding.MAINTENANCE, List.of(node), " until " + end);
         notice(
                 "node-maintenance",
                 "node " + node + " is in maintenance until " + end,

@@ -6,6 +6,7 @@ import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -82,14 +83,14 @@ public record StopDanger(String reason, int partitions, boolean lasting) {
                         .formatted(
                                 node,
                                 HealthReports.named("partition", endangered),
-                                effect(unfit, blamed));
+                                effect(unfit, blamed, snapshot.state().registry().deployment()));
         return Optional.of(new StopDanger(reason, endangered.size(), unfit != Fitness.BEHIND));
     }
 
-    private static String effect(Fitness unfit, Set<NodeId> blamed) {
+    private static String effect(Fitness unfit, Set<NodeId> blamed, Deployment deployment) {
         String nodes = HealthReports.named("node", blamed);
         if (blamed.isEmpty()) {
-            return "have no quorum, since there are too few replicas; drain the node, or raise the replication factor";
+            return "have no quorum, since there are too few replicas; " + deployment.addReplicas();
         }
         if (unfit == Fitness.FULL) {
             return "reject writes, since the disk is nearly full on "

@@ -1,6 +1,5 @@
 package io.kvasir.control.machine;
 
-import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
@@ -11,6 +10,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
@@ -216,7 +216,7 @@ public record Fleet(
         if (!down.isEmpty()) {
             problems.add(
                     HealthReports.degraded(
-                            "machine-down", named(down) + " down", ClusterHealth.MACHINE_DOWN));
+                            "machine-down", named(down) + " down", HealthAdvice.MACHINE_DOWN));
         }
         int active = machines(Fleet::isActive).size();
         int wanted = Math.max(votersWanted(), active < REPLICATED ? 1 : REPLICATED);
@@ -227,7 +227,7 @@ public record Fleet(
                             "too-few-control-planes",
                             "only " + present + " of " + wanted + " control planes vote",
                             available().size() < wanted
-                                    ? "start or join a machine"
+                                    ? "start the machines that are down, or " + HealthAdvice.JOIN
                                     : "wait a few seconds, then check that the machines reach each other's ports"));
         }
         if (factor() == 1) {
@@ -235,7 +235,7 @@ public record Fleet(
                     HealthReports.degraded(
                                     "one-copy",
                                     "the data has one copy until three machines run",
-                                    "add machines with `kvasir machine token` and `kvasir start --join`")
+                                    HealthAdvice.JOIN + ", until three run")
                             .toBuilder()
                             .setVerdict(HealthReport.Verdict.HEALTHY)
                             .build());

@@ -45,21 +45,14 @@ public final class MachineHealth {
     }
 
     /// Adapts a problem to a cluster of machines. Expiring certificates and differing settings make
-    /// such a cluster degraded, because it should have prevented them itself. Their remedies differ
-    /// too.
+    /// such a cluster degraded, because it should have prevented them itself.
     public static HealthProblem adapted(HealthProblem problem) {
-        String reason = problem.getReason().replaceFirst("^warning: ", "");
         return switch (problem.getCode()) {
-            case "certificate-expiring", "certificate-expired" ->
+            case "certificate-expiring", "settings-differ" ->
                     HealthReports.degraded(
                             problem.getCode(),
-                            reason,
-                            "the cluster renews it within seconds; otherwise check that machine's clock, disk and log");
-            case "settings-differ" ->
-                    HealthReports.degraded(
-                            problem.getCode(),
-                            reason,
-                            "set it for all machines with `kvasir setting set`, or give them the same option");
+                            problem.getReason().replaceFirst("^warning: ", ""),
+                            problem.getNextStep());
             default -> problem;
         };
     }

@@ -120,7 +120,7 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
                         report.node(),
                         "it belongs to cluster "
                                 + new ClusterId(request.getCluster())
-                                + ", but this control plane is empty; check its control-planes setting, or run `kvasir cluster recover`");
+                                + ", but this control plane is empty; if it has lost its state, follow docs/DISASTER-RECOVERY.md");
             }
         }
         rejectIncompatibleNode(state, request, report);

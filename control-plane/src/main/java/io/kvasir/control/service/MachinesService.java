@@ -240,7 +240,7 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         if (!now.registry().exists()) {
             throw new RequestFailedException(
                     ErrorCode.UNAVAILABLE,
-                    "the control plane knows no machines; if it has lost its data, see `kvasir machine recover --help`");
+                    "the control plane knows no machines; if it has lost its data, follow docs/DISASTER-RECOVERY.md#machines-of-kvasir-start");
         }
         return now;
     }

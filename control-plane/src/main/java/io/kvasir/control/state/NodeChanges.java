@@ -42,7 +42,8 @@ final class NodeChanges {
                                 + remove.node()
                                 + " is still assigned "
                                 + Plural.of(replicas, "replica")
-                                + "; drain it first")
+                                + "; "
+                                + state.registry().deployment().vacate(remove.node()))
                 : Evaluation.done(new NodeRemoved(remove.node()));
     }
 

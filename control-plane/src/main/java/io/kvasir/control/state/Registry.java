@@ -1,5 +1,6 @@
 package io.kvasir.control.state;
 
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
@@ -16,6 +17,10 @@ public record Registry(StoredRegistry stored) {
 
     public boolean exists() {
         return version() > 0;
+    }
+
+    public Deployment deployment() {
+        return exists() ? Deployment.MACHINES : Deployment.SEPARATE_SERVERS;
     }
 
     public long version() {

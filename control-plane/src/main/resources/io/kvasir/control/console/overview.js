@@ -28,7 +28,7 @@ export function overviewPage(page) {
   const problems = h('ul', { id: 'problems', class: 'stack' });
   const totals = h('dl', { id: 'totals', class: 'tiles' });
   const nodes = grid('nodes', NODES, 'No node has registered yet.', { rowsMax: NODES_MAX });
-  page.onHealth((health) => fill(problems, health?.problems.map(problem)));
+  page.onHealth((health) => fill(problems, (health?.summary ?? health)?.problems.map(problem)));
   page.onCluster((cluster) => {
     const versions = new Map(cluster.health?.servers.filter((server) => server.role === 'node').map((node) => [node.id, node.version]));
     fill(totals, tiles(cluster));

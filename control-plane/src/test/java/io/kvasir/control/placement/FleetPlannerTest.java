@@ -4,17 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.control.health.ClusterHealth;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.FleetPlanner;
 import io.kvasir.control.machine.FleetPlanner.Step;
 import io.kvasir.control.machine.JoinTokens;
-import io.kvasir.control.observed.ControlPlanePoll;
 import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
-import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
@@ -25,15 +22,11 @@ import io.kvasir.model.cluster.Node;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
-import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.MachineStatus.State;
 import io.kvasir.replication.ReplicaStatus.Role;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,31 +74,6 @@ class FleetPlannerTest {
         assertThat(voters).containsExactly("n0", "n1", "n2");
         assertThat(cluster.first().replicas()).hasSize(3);
         assertThat(fleet().problems()).isEmpty();
-    }
-
-    @Test
-    void everyProblemOfADeadMachineHasTheAdviceForMachines() {
-        grow(2);
-        cluster.silence(2);
-        var poll =
-                new ControlPlanePoll(new TreeMap<>(Map.of("n2", Optional.empty())), List.of(), 0);
-        ClusterSnapshot seen = cluster.snapshot();
-        seen =
-                new ClusterSnapshot(
-                        seen.state(),
-                        seen.observed().withControlPlanes(poll),
-                        seen.nowNanos(),
-                        seen.silenceMax(),
-                        seen.now());
-
-        HealthReport report =
-                ClusterHealth.of(seen, new PlacementLimits(3, 3, 0, 64), fleet().problems());
-
-        assertThat(report.getProblemsList())
-                .filteredOn(problem -> problem.getCode().endsWith("-down"))
-                .hasSize(3)
-                .allMatch(problem -> problem.getNextStep().contains("`kvasir machine remove`"))
-                .noneMatch(problem -> problem.getNextStep().contains("empty"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.kvasir.node.app;
 
 import io.kvasir.files.DurableFiles;
 import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
@@ -49,13 +50,14 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
     /// @param random generates the storage id of a new directory
     /// @throws IllegalStateException if the directory is in use, belongs to another node, or is
     ///   incomplete
-    static DataDirectory open(Path root, NodeId node, RandomGenerator random) {
+    static DataDirectory open(
+            Path root, NodeId node, Deployment deployment, RandomGenerator random) {
         try {
             Files.createDirectories(root);
             FileChannel lock = lock(root);
             try {
                 DurableFiles.syncDirectory(root);
-                Properties identity = identity(root, node, random);
+                Properties identity = identity(root, node, deployment, random);
                 return new DataDirectory(root, lock, identity);
             } catch (IOException | RuntimeException e) {
                 lock.close();
@@ -84,7 +86,8 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
         return channel;
     }
 
-    private static Properties identity(Path root, NodeId node, RandomGenerator random)
+    private static Properties identity(
+            Path root, NodeId node, Deployment deployment, RandomGenerator random)
             throws IOException {
         Path file = root.resolve(IDENTITY);
         Properties identity = new Properties();
@@ -95,7 +98,8 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
                                 + root
                                 + " holds data but no "
                                 + IDENTITY
-                                + ", so its owner is unknown; restore the file or use an empty directory");
+                                + ", so its owner is unknown; restore the file, or "
+                                + deployment.rebuild());
             }
             Files.createDirectories(store(root));
             Files.createDirectories(raft(root));
@@ -136,7 +140,8 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
                     "the data directory "
                             + root
                             + " has lost its store or Raft logs, so the node must not vote: "
-                            + "empty the whole directory to rebuild the node from its peers, or, if it may hold a last copy, see docs/DISASTER-RECOVERY.md#damaged-replicas");
+                            + deployment.rebuild()
+                            + ", or, if it may hold a last copy, see docs/DISASTER-RECOVERY.md#damaged-replicas");
         }
         return identity;
     }

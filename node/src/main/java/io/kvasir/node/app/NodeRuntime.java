@@ -33,7 +33,10 @@ final class NodeRuntime {
         this.config = config;
         this.parts = parts;
         this.threads = threads;
-        directory = own(DataDirectory.open(config.data(), config.id(), new SecureRandom()));
+        directory =
+                own(
+                        DataDirectory.open(
+                                config.data(), config.id(), host.deployment(), new SecureRandom()));
         self = new ReplicaId(config.id(), directory.storageId());
         registry = Metrics.registry("node", config.id().value());
         tls = own(startTls(host));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
@@ -72,7 +73,7 @@ class ClusterMembershipTest {
     }
 
     private DataDirectory open() {
-        return DataDirectory.open(root, NODE, new Random(1));
+        return DataDirectory.open(root, NODE, Deployment.SEPARATE_SERVERS, new Random(1));
     }
 
     private static HeartbeatResponse respond(ClusterId cluster) {

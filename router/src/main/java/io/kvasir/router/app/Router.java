@@ -332,7 +332,8 @@ public final class Router implements AutoCloseable {
                                 tableWarnings(shared, core)),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
-                        new MaintenanceProxy(core, dispatcher, own, shared.threads),
+                        new MaintenanceProxy(
+                                core, dispatcher, own, host.deployment(), shared.threads),
                         new ConfigurationService(shared.editor(), dispatcher),
                         new MachinesProxy(core, dispatcher),
                         new ClusterProxy(core, dispatcher));

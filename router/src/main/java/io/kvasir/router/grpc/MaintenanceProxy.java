@@ -4,8 +4,10 @@ import io.grpc.BindableService;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
@@ -31,13 +33,19 @@ public final class MaintenanceProxy implements BindableService {
     private final RoutingCore core;
     private final CallDispatcher dispatcher;
     private final InspectionService own;
+    private final Deployment deployment;
     private final Executor threads;
 
     public MaintenanceProxy(
-            RoutingCore core, CallDispatcher dispatcher, InspectionService own, Executor threads) {
+            RoutingCore core,
+            CallDispatcher dispatcher,
+            InspectionService own,
+            Deployment deployment,
+            Executor threads) {
         this.core = core;
         this.dispatcher = dispatcher;
         this.own = own;
+        this.deployment = deployment;
         this.threads = threads;
     }
 
@@ -58,7 +66,8 @@ public final class MaintenanceProxy implements BindableService {
     }
 
     private CompletableFuture<HealthReport> checkHealth(CheckHealthRequest request, Caller caller) {
-        return CompletableFuture.supplyAsync(() -> health(request, caller.deadline()), threads);
+        return CompletableFuture.supplyAsync(
+                () -> HealthAdvice.fitted(health(request, caller.deadline()), deployment), threads);
     }
 
     private HealthReport health(CheckHealthRequest request, Deadline deadline) {

@@ -1,5 +1,6 @@
 package io.kvasir.runtime.http;
 
+import io.kvasir.model.cluster.Deployment;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.rpc.InProcessPort;
 import io.kvasir.runtime.rpc.NetworkThreads;
@@ -48,6 +49,11 @@ public interface ServerHost {
 
     /// Empty if the server's TLS settings apply.
     Optional<MemberTls> memberTls();
+
+    /// Only the machines of `kvasir start` identify each other as members.
+    default Deployment deployment() {
+        return memberTls().isPresent() ? Deployment.MACHINES : Deployment.SEPARATE_SERVERS;
+    }
 
     /// The port on which the router calls the node, with the event loops of both. Empty for a
     /// separate server.
