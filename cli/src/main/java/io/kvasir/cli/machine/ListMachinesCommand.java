@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 /// The `machine list` command, which lists the members.
 ///
 /// Without a leader, it shows the [StoredMembers] and still fails. Scripts take the exit status 0
-/// to mean that the cluster has a leader, and act on the states `up` and `down`, so the stored list
-/// uses neither.
+/// to mean that the cluster has a leader, and search the table for `up`, `down` and `voter`. Only a
+/// leader knows those, so the table of the stored list has none of these words.
 @Command(
         name = "list",
         description = {
@@ -45,7 +45,7 @@ public final class ListMachinesCommand implements Callable<Integer> {
     @Mixin private Connection connection;
     @Mixin private Output output;
 
-    /// @param replicas empty if it is not known
+    /// @param replicas empty in the stored list
     private record Row(
             String id, String host, String state, boolean isVoter, Optional<Integer> replicas) {
         List<String> cells() {
@@ -53,7 +53,7 @@ public final class ListMachinesCommand implements Callable<Integer> {
                     id,
                     host,
                     state,
-                    isVoter ? "voter" : "",
+                    !isVoter ? "" : replicas.isPresent() ? "voter" : "appointed",
                     replicas.map(String::valueOf).orElse("?"));
         }
 

@@ -46,7 +46,9 @@ public final class Admissions {
         Optional<Machine> known = withKey(fleet.registry().members(), key);
         if (known.isPresent()) {
             String id = known.get().getId();
-            require(Fleet.isActive(known.get()), id + " was removed; join with an empty directory");
+            require(
+                    Fleet.isActive(known.get()),
+                    id + " was removed; move its data directory away, and join again with a token");
             require(
                     known.get().getAddress().equals(address),
                     "an earlier attempt joined as "

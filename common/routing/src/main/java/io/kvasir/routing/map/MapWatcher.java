@@ -93,9 +93,9 @@ public final class MapWatcher implements AutoCloseable {
         // A map without partitions may be that of an empty control plane, which is recovered later.
         if (own != 0 && cache.map().isComplete() && update.getCluster() != own) {
             LOG.error(
-                    "The control plane at {} has the map of cluster {}, and this router belongs to {}: check"
-                            + " the setting control-planes, run `kvasir cluster recover` if the control plane lost its state,"
-                            + " or delete the router's cached map file to join another cluster",
+                    "The control plane at {} has the map of cluster {}, and this router belongs to {}. If the control plane"
+                            + " lost its state, follow docs/DISASTER-RECOVERY.md. On a separate router, check the setting"
+                            + " control-planes, or delete the cached map file to join another cluster",
                     controlPlanes.get(at).authority(),
                     name(update.getCluster()),
                     name(own));
