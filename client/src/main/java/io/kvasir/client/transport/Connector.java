@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -123,7 +124,9 @@ public final class Connector implements AutoCloseable {
     /// `grpc-netty-shaded`, whichever is on the class path.
     public ManagedChannelBuilder<?> builder(String endpoint) {
         ManagedChannelBuilder<?> builder =
-                Grpc.newChannelBuilder("dns:///" + endpoint, channelCredentials).directExecutor();
+                Dialer.<ManagedChannelBuilder<?>>channel(
+                                endpoint, channelCredentials, Grpc::newChannelBuilder)
+                        .directExecutor();
         if (settings.credentials().isPresent()) {
             Metadata headers = new Metadata();
             headers.put(AUTHORIZATION, settings.credentials().get().authorization());

@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.ExpressionCache;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.routing.bulk.BulkStorage;
@@ -261,7 +262,7 @@ public final class RoutingCore implements AutoCloseable {
 
     /// The default channel configuration, which callers can extend.
     public static NettyChannelBuilder channel(String address, ChannelCredentials credentials) {
-        return NettyChannelBuilder.forTarget("dns:///" + address, credentials)
+        return Dialer.channel(address, credentials, NettyChannelBuilder::forTarget)
                 .directExecutor()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .flowControlWindow(WINDOW_BYTES)

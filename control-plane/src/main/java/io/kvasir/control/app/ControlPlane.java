@@ -249,7 +249,13 @@ public final class ControlPlane implements AutoCloseable {
                                 tls.mode() == TlsMode.REQUIRE,
                                 tls.raft()::addPlain,
                                 tls.raft()::rejected,
-                                tls::track));
+                                tls::track,
+                                tls.members()
+                                        .map(book ->
+                                                new PeerTls.Routes(
+                                                        book::resolve,
+                                                        book::watch,
+                                                        book::trackDialed))));
     }
 
     private static Path raftDirectory(ControlPlaneConfig config) {

@@ -17,6 +17,7 @@ import io.kvasir.proto.internal.v1.PullStateChunk;
 import io.kvasir.proto.internal.v1.PullStateRequest;
 import io.kvasir.proto.internal.v1.ShowConsoleRequest;
 import io.kvasir.proto.internal.v1.ShowConsoleResponse;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class PeerClient implements StateSource, AutoCloseable {
     }
 
     private ManagedChannel connect(Peer peer) {
-        return NettyChannelBuilder.forTarget("dns:///" + peer.grpcAddress(), credentials)
+        return Dialer.channel(peer.grpcAddress(), credentials, NettyChannelBuilder::forTarget)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .build();

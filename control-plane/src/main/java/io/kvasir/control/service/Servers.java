@@ -24,6 +24,7 @@ import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.internal.v1.InspectRequest;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
 import io.kvasir.proto.v1.HealthProblem;
@@ -180,7 +181,7 @@ public final class Servers {
                                                 + ErrorText.value(request.getId())
                                                 + "' in that role"));
         ManagedChannel channel =
-                NettyChannelBuilder.forTarget("dns:///" + server.getGrpcAddress(), credentials)
+                Dialer.channel(server.getGrpcAddress(), credentials, NettyChannelBuilder::forTarget)
                         .maxInboundMessageSize(DIAGNOSTICS_BYTES_MAX)
                         .build();
         try {

@@ -148,7 +148,13 @@ final class ReplicaHost {
                                 tls.mode() == TlsMode.REQUIRE,
                                 tls.raft()::addPlain,
                                 tls.raft()::rejected,
-                                tls::track));
+                                tls::track,
+                                tls.members()
+                                        .map(book ->
+                                                new PeerTls.Routes(
+                                                        book::resolve,
+                                                        book::watch,
+                                                        book::trackDialed))));
     }
 
     private ProposerFactory newProposerFactory(ExecutorService pool) {

@@ -20,6 +20,7 @@ import io.kvasir.proto.internal.v1.PassFenceRequest;
 import io.kvasir.proto.internal.v1.PassFenceResponse;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.TrimChangesRequest;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.replication.LogPosition;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -148,7 +149,7 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
         @Nullable ManagedChannel known = connections.get(address);
         if (known == null) {
             known =
-                    NettyChannelBuilder.forTarget("dns:///" + address, credentials)
+                    Dialer.channel(address, credentials, NettyChannelBuilder::forTarget)
                             .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                             .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                             .directExecutor()

@@ -17,6 +17,7 @@ import io.kvasir.proto.internal.v1.PullSealedRequest;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc.ReplicaTransferBlockingV2Stub;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.runtime.rpc.RpcServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -170,7 +171,7 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
                         .orElseThrow(() ->
                                 new IOException("the address of node " + node + " is unknown"));
         ManagedChannel channel =
-                NettyChannelBuilder.forTarget("dns:///" + address, credentials)
+                Dialer.channel(address, credentials, NettyChannelBuilder::forTarget)
                         .maxInboundMessageSize(RpcServer.MESSAGE_BYTES_MAX)
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();

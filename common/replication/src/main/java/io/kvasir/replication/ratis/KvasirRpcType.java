@@ -3,6 +3,8 @@ package io.kvasir.replication.ratis;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
 import io.kvasir.replication.ratis.leader.StreamLogAppender;
+import io.kvasir.replication.ratis.transport.ElectionCalls;
+import io.kvasir.replication.ratis.transport.PeerChannels;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -14,16 +16,15 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /// Ratis's gRPC transport with Kvasir's log appender, which observes follower responses, and
-/// Kvasir's TLS. Ratis instantiates it by class name.
+/// Kvasir's channels. Ratis instantiates it by class name.
 public final class KvasirRpcType implements RpcType {
-    private static final String TLS = "kvasir.outgoing.tls";
+    private static final String CHANNELS = "kvasir.channels";
 
-    /// Sets the TLS of outgoing connections. [PeerGuard] sets that of incoming ones.
-    static void setTls(Parameters parameters, SslContext tls) {
-        parameters.put(TLS, tls, SslContext.class);
+    /// Sets the source of outgoing connections. [PeerGuard] prepares the incoming ones.
+    static void setChannels(Parameters parameters, PeerChannels channels) {
+        parameters.put(CHANNELS, channels, PeerChannels.class);
     }
 
     @Override
@@ -46,11 +47,13 @@ public final class KvasirRpcType implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return GrpcServicesImpl.newBuilder()
-                    .setServer(server)
-                    .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
-                    .setServerSslContextForClient(parameters.get(TLS, SslContext.class))
-                    .build();
+            return new ElectionCalls(
+                    server,
+                    GrpcServicesImpl.newBuilder()
+                            .setServer(server)
+                            .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
+                            .build(),
+                    parameters.getNonNull(CHANNELS, PeerChannels.class));
         }
 
         @Override

@@ -262,7 +262,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                 parameters,
                 new PeerGuard(
                         config, running::get, gate, this::raft, promises, channels, blocking));
-        channels.outgoingTls().ifPresent(tls -> KvasirRpcType.setTls(parameters, tls));
+        KvasirRpcType.setChannels(parameters, channels);
         return parameters;
     }
 

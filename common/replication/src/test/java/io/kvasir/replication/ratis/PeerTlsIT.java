@@ -155,7 +155,8 @@ class PeerTlsIT {
                         close.run();
                     }
                     return () -> open.remove(close);
-                });
+                },
+                Optional.empty());
     }
 
     private X509ExtendedKeyManager key(String name) throws Exception {

@@ -378,6 +378,11 @@ public final class ServerTls implements AutoCloseable {
         return members.isPresent() ? members.get().track(session, close) : () -> {};
     }
 
+    /// The state that the servers of a machine share; empty for a separate server.
+    public Optional<MemberTls> members() {
+        return members;
+    }
+
     /// The counters of the Raft port, which has its own transport.
     public PortConnections raft() {
         return connections(RAFT);

@@ -17,6 +17,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
+import io.kvasir.proto.tls.Dialer;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
@@ -335,7 +336,11 @@ class TlsProviderTest {
 
     private ManagedChannel connect(ChannelCredentials credentials) {
         ManagedChannel channel =
-                NettyChannelBuilder.forAddress(HOST, server.port(), credentials).build();
+                Dialer.channel(
+                                HOST + ":" + server.port(),
+                                credentials,
+                                NettyChannelBuilder::forTarget)
+                        .build();
         opened.add(channel::shutdownNow);
         return channel;
     }

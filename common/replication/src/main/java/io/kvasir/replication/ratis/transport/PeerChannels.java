@@ -18,7 +18,6 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +30,15 @@ public final class PeerChannels implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
     private final Optional<PeerNegotiator> incoming;
-    private final @Nullable SslContext tls;
+    private final Optional<PeerNegotiator> outgoing;
+    private final Optional<PeerTls.Routes> routes;
     private final EventLoopGroup threads;
     private final Executor tasks;
 
     public PeerChannels(@Nullable PeerTls tls) {
         this.incoming = Optional.ofNullable(tls).map(PeerNegotiator::new);
-        this.tls = tls != null && tls.dials() ? incoming.orElseThrow().outgoing() : null;
+        this.outgoing = tls != null && tls.dials() ? incoming : Optional.empty();
+        this.routes = Optional.ofNullable(tls).flatMap(PeerTls::routes);
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         ThreadFactory factory = new DefaultThreadFactory("raft-network", true);
         this.threads =
@@ -45,11 +46,6 @@ public final class PeerChannels implements AutoCloseable {
                         ? new EpollEventLoopGroup(count, factory)
                         : new NioEventLoopGroup(count, factory);
         this.tasks = new BatchingExecutor(threads);
-    }
-
-    /// The TLS for Ratis's own connections, which carry votes and leadership transfers.
-    public Optional<SslContext> outgoingTls() {
-        return Optional.ofNullable(tls);
     }
 
     public NettyServerBuilder serve(NettyServerBuilder server) {
@@ -69,7 +65,7 @@ public final class PeerChannels implements AutoCloseable {
         return threads.next();
     }
 
-    /// Opens a connection that is separate from Ratis's own.
+    /// Opens a connection.
     ///
     /// @param address `host:port`
     /// @return a channel whose callbacks run on a network thread and must not block
@@ -84,6 +80,7 @@ public final class PeerChannels implements AutoCloseable {
                 .build();
     }
 
+    @SuppressWarnings("deprecation") // The alternative is a registry for the whole process.
     private NettyChannelBuilder builder(String address, EventLoop thread) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(address)
@@ -92,7 +89,9 @@ public final class PeerChannels implements AutoCloseable {
                         .proxyDetector(_ -> null)
                         .disableRetry()
                         .directExecutor();
-        return tls == null ? builder.usePlaintext() : builder.sslContext(tls);
+        routes.ifPresent(book -> builder.nameResolverFactory(new PeerResolver(book, address)));
+        return outgoing.map(tls -> builder.sslContext(tls.outgoing(address)))
+                .orElseGet(builder::usePlaintext);
     }
 
     /// Call after all users of the threads are closed.

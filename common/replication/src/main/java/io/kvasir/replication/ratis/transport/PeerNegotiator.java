@@ -3,7 +3,9 @@ package io.kvasir.replication.ratis.transport;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -41,11 +43,14 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
 
     private final PeerTls tls;
     private final SslContext ssl;
+    private final SslContext client;
 
     PeerNegotiator(PeerTls tls) {
         this.tls = tls;
         ssl = GrpcUtil.buildSslContextForServer(ratisConfig(tls));
         ssl.sessionContext().setSessionTimeout(SESSION_SECONDS);
+        client = GrpcUtil.buildSslContextForClient(ratisConfig(tls));
+        client.sessionContext().setSessionCacheSize(CLIENT_SESSIONS_MAX);
     }
 
     private static GrpcTlsConfig ratisConfig(PeerTls tls) {
@@ -75,7 +80,8 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
     public void close() {}
 
     /// Closing bypasses the handlers, because gRPC's would wait for the open calls.
-    private void track(Channel channel) {
+    private static void track(
+            Channel channel, BiFunction<SSLSession, Runnable, Runnable> sessions) {
         Runnable abort =
                 () ->
                         Optional.ofNullable(channel.pipeline().firstContext())
@@ -83,37 +89,40 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                                     var _ = first.close();
                                 });
         Runnable forget =
-                tls.sessions()
-                        .apply(
-                                channel.pipeline().get(SslHandler.class).engine().getSession(),
-                                abort);
+                sessions.apply(
+                        channel.pipeline().get(SslHandler.class).engine().getSession(), abort);
         var _ = channel.closeFuture().addListener(_ -> forget.run());
     }
 
-    /// The TLS of outgoing connections, which reports each once its handshake has ended.
-    SslContext outgoing() {
-        SslContext client = GrpcUtil.buildSslContextForClient(ratisConfig(tls));
-        client.sessionContext().setSessionCacheSize(CLIENT_SESSIONS_MAX);
+    /// The TLS of the connections to a `host:port`, which reports each once its handshake has
+    /// ended.
+    SslContext outgoing(String address) {
+        var sessions =
+                tls.routes().map(book -> book.sessions().apply(address)).orElse(tls.sessions());
         return new DelegatingSslContext(client) {
             @Override
             protected void initEngine(SSLEngine engine) {
-                // Ratis hides its channels, but gRPC creates each engine on its channel's thread.
+                // gRPC hides its sockets, but creates each engine on its socket's thread.
                 var thread = (SingleThreadEventLoop) ThreadExecutorMap.currentExecutor();
                 thread.execute(() ->
                         thread.registeredChannelsIterator()
-                                .forEachRemaining(channel -> trackIfUses(channel, engine)));
+                                .forEachRemaining(
+                                        channel -> trackIfUses(channel, engine, sessions)));
             }
         };
     }
 
-    private void trackIfUses(Channel channel, SSLEngine engine) {
+    private static void trackIfUses(
+            Channel channel,
+            SSLEngine engine,
+            BiFunction<SSLSession, Runnable, Runnable> sessions) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler != null && handler.engine().equals(engine)) {
             var _ =
                     handler.handshakeFuture()
                             .addListener(done -> {
                                 if (done.isSuccess()) {
-                                    track(channel);
+                                    track(channel, sessions);
                                 }
                             });
         }
@@ -148,7 +157,7 @@ final class PeerNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                                     if (!done.isSuccess()) {
                                         tls.rejections().accept(peer, String.valueOf(done.cause()));
                                     } else {
-                                        track(context.channel());
+                                        track(context.channel(), tls.sessions());
                                     }
                                 });
                 context.pipeline().remove(this);

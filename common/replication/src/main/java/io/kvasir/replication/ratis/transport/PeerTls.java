@@ -1,9 +1,14 @@
 package io.kvasir.replication.ratis.transport;
 
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -20,6 +25,7 @@ import javax.net.ssl.TrustManager;
 /// @param rejections receives the source of each rejected connection, and the reason
 /// @param sessions receives the session of each connection and an action that closes it, and
 ///   returns the action to run once it has closed
+/// @param routes empty if DNS resolves the peers' addresses
 public record PeerTls(
         KeyManager key,
         TrustManager trust,
@@ -28,4 +34,17 @@ public record PeerTls(
         boolean required,
         IntConsumer plainConnections,
         BiConsumer<SocketAddress, String> rejections,
-        BiFunction<SSLSession, Runnable, Runnable> sessions) {}
+        BiFunction<SSLSession, Runnable, Runnable> sessions,
+        Optional<Routes> routes) {
+
+    /// An address book, for peers that may have left the `host:port` that the groups store.
+    ///
+    /// @param resolve returns the current sockets for an address, and may block
+    /// @param watch receives an action to run after each change, and returns one that ends this
+    /// @param sessions returns the `sessions` for the connections to an address, which closes those
+    ///   that have reached another peer
+    public record Routes(
+            Function<String, List<InetSocketAddress>> resolve,
+            UnaryOperator<Runnable> watch,
+            Function<String, BiFunction<SSLSession, Runnable, Runnable>> sessions) {}
+}

@@ -1,0 +1,57 @@
+package io.kvasir.runtime.tls;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.proto.MachineAddresses;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MachineAddress;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.v1.MachineStatus.State;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// The table from the addresses that Raft and the partition map store to the machines that they
+/// name, with their current hosts and their keys (decision 56).
+///
+/// @param byName the machines by the host of their name, in lower case
+record AddressBook(Map<String, List<Machine>> byName) {
+    static final AddressBook EMPTY = new AddressBook(Map.of());
+
+    record Entry(String host, ByteString key) {}
+
+    static AddressBook of(MemberList members) {
+        return new AddressBook(
+                members.getMachinesList().stream()
+                        .collect(
+                                Collectors.groupingBy(each ->
+                                        each.getAddress().getHost().toLowerCase(Locale.ROOT))));
+    }
+
+    /// Returns the machines that a `host:port` may name. There are several only for the storage
+    /// port of machines that share a host, because the member list does not have that port. A
+    /// removed machine keeps its name until a member takes it, so that the name does not lead to a
+    /// member that has moved there.
+    List<Entry> find(String address) {
+        int port = MachineAddresses.port(address);
+        List<Machine> all =
+                byName.getOrDefault(
+                        MachineAddresses.host(address).toLowerCase(Locale.ROOT), List.of());
+        List<Machine> members =
+                all.stream().filter(each -> each.getState() != State.REMOVED).toList();
+        List<Machine> exact =
+                members.stream().filter(each -> hasPort(each.getAddress(), port)).toList();
+        return (!exact.isEmpty() ? exact : !members.isEmpty() ? members : all)
+                .stream()
+                        .map(each ->
+                                new Entry(MachineAddresses.current(each).getHost(), each.getKey()))
+                        .toList();
+    }
+
+    private static boolean hasPort(MachineAddress address, int port) {
+        return port == address.getAgentPort()
+                || port == address.getControlPort()
+                || port == address.getControlRaftPort()
+                || port == address.getRaftPort();
+    }
+}
