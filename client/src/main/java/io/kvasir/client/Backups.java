@@ -10,6 +10,7 @@ import io.kvasir.proto.v1.DeleteBackupRequest;
 import io.kvasir.proto.v1.DescribeBackupRequest;
 import io.kvasir.proto.v1.DescribeRecoveryRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
+import io.kvasir.proto.v1.DescribeScheduleRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
@@ -19,6 +20,7 @@ import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreItemsResponse;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.proto.v1.ScheduleStatus;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,6 +107,13 @@ public final class Backups {
         return calls.call(
                 BackupsGrpc.getDeleteBackupMethod(),
                 DeleteBackupRequest.newBuilder().setId(id).build());
+    }
+
+    /// Returns the state of the cluster's backup schedule, and the age of its newest backups.
+    public ScheduleStatus describeSchedule() {
+        return calls.call(
+                BackupsGrpc.getDescribeScheduleMethod(),
+                DescribeScheduleRequest.getDefaultInstance());
     }
 
     /// Enables point-in-time recovery, or changes its period.

@@ -48,6 +48,7 @@ class ArchitectureTest {
         "io.kvasir.control.observed..",
         "io.kvasir.control.health..",
         "io.kvasir.routing.transaction",
+        "io.kvasir.jobs.schedule",
     };
 
     private static final String[] EFFECTS = {

@@ -26,8 +26,12 @@ import picocli.CommandLine.Parameters;
 /// The `backup` command, which manages on-demand backups.
 @Command(
         name = "backup",
-        description = "Manage backups: create, list, describe, verify, restore, delete.",
-        subcommands = {RestoreTableCommand.class, VerifyArchiveCommand.class},
+        description = "Manage backups: create, schedule, list, describe, verify, restore, delete.",
+        subcommands = {
+            RestoreTableCommand.class,
+            ScheduleCommand.class,
+            VerifyArchiveCommand.class
+        },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class BackupCommand {

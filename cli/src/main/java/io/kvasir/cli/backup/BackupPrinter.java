@@ -96,6 +96,7 @@ record BackupPrinter(Screen screen, Output output) {
                 .put("time", TimeText.shown(backup.getTimeMs()))
                 .put("state", backup.getState())
                 .put("archive", backup.getArchive())
+                .putIf(backup.getScheduled(), "scheduled", true)
                 .put("storedBytes", backup.getStoredBytes())
                 .putAll(json(backup.getProgress()))
                 .putUnlessEmpty("error", backup.getError());

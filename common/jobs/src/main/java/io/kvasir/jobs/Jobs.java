@@ -5,6 +5,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.StoredJob;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -19,6 +20,8 @@ import java.util.function.Supplier;
 /// The jobs of a cluster. Methods block and fail like those of [JobStore].
 public final class Jobs {
     static final int CONFLICTS_MAX = 20;
+
+    private static final Duration STRANDED_AFTER = Duration.ofMinutes(15);
 
     private final JobStore store;
     private final InstantSource clock;
@@ -107,6 +110,39 @@ public final class Jobs {
         throw contended(kind, id);
     }
 
+    /// Like [#update], but creates the job with the state `first` if it does not exist.
+    ///
+    /// @return whether the job existed
+    public boolean upsert(
+            String kind, String id, Message first, Function<Job, ? extends Message> change) {
+        for (int i = 0; i < CONFLICTS_MAX; i++) {
+            if (update(kind, id, change).isPresent()) {
+                return true;
+            }
+            if (create(kind, id, first)) {
+                return false;
+            }
+        }
+        throw contended(kind, id);
+    }
+
+    /// Makes a job due at once, unless it has changed since it was read. That ends its lease.
+    public void resume(Job job) {
+        StoredJob.Builder next =
+                job.stored().toBuilder().clearLease().clearRevoked().setDueMillis(clock.millis());
+        if (store.put(Job.revised(next), job.stored().getRevision())) {
+            onDue.run();
+        }
+    }
+
+    /// Resumes a job that is due more than 15 minutes from now. For a job that never waits so long,
+    /// this means that a clock that was ahead has set its due time.
+    public void resumeIfStranded(Job job) {
+        if (job.status() == Job.Status.RUNNING && !job.isDueAt(now().plus(STRANDED_AFTER))) {
+            resume(job);
+        }
+    }
+
     /// Removes a job, if it exists. A handler that is running can write no further checkpoint.
     public void delete(String kind, String id) {
         for (int i = 0; i < CONFLICTS_MAX; i++) {
@@ -117,10 +153,15 @@ public final class Jobs {
         throw contended(kind, id);
     }
 
+    /// Whether the cluster and all its running routers have a level.
+    public boolean supports(Level needed) {
+        return level.get().has(needed);
+    }
+
     /// Whether idle tables may share their leases and cuts. Older routers would report them as
     /// stalled.
     public boolean allowsIdleTables() {
-        return level.get().has(Level.IDLE_TABLES);
+        return supports(Level.IDLE_TABLES);
     }
 
     /// See [JobStore#upcoming]. Reads only the jobs that have changed.

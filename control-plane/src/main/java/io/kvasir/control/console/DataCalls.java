@@ -33,6 +33,7 @@ final class DataCalls {
             List.of(
                     GroupsGrpc.getListGroupsMethod(),
                     BackupsGrpc.getListBackupsMethod(),
+                    BackupsGrpc.getDescribeScheduleMethod(),
                     BackupsGrpc.getDescribeRecoveryMethod(),
                     BackupsGrpc.getListRecoverableTablesMethod(),
                     BackupsGrpc.getDescribeRestoreMethod(),

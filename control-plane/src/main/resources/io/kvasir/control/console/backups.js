@@ -1,7 +1,7 @@
 /* Backups and point-in-time recovery, of one table or of all. */
 import { call, change } from './api.js';
 import { button, card, dialog, field, figure, grid, h, input, pill, progress, quiet, toast } from './dom.js';
-import { bytes, count, moment } from './format.js';
+import { bytes, count, moment, plural, span } from './format.js';
 import { tableName } from './tables.js';
 
 /* Listing reads the archives, so it is repeated often only while a backup is in progress. */
@@ -39,7 +39,32 @@ export function backupCards(page, table) {
     if (all.some((each) => each.state === 'CREATING')) timer = setTimeout(reload, BUSY_MS);
   }, backups.say);
   page.poll(IDLE_MS, () => listRecovery(table), recovery.show, recovery.say);
-  return [card('On-demand backups', !page.dataDenial && button('Create backup', () => createBackup(table).then(reload)), backups), card('Point-in-time recovery', null, recovery)];
+  return [!table && scheduleCard(page), card('On-demand backups', !page.dataDenial && button('Create backup', () => createBackup(table).then(reload)), backups), card('Point-in-time recovery', null, recovery)];
+}
+
+function scheduleCard(page) {
+  const schedule = grid('schedule', [
+    ['Keeps', (each) => each.schedule.split(',').map((term) => h('p', {}, h('code', {}, term)))],
+    ['State', (each) => [pill(scheduleState(each)), h('p', {}, each.error), affected('Overdue', each.missed), affected('Damaged', each.damaged), each.findings.map((finding) => h('p', {}, finding))]],
+    ['Newest restorable state', (each) => [each.restorableMs && h('p', {}, h('strong', {}, `${span(each.timeMs - each.restorableMs)} old`), ` at most (${each.oldestTable})`), affected('None yet', each.unprotected)]],
+    ['Last run', (each) => Number(each.lastRunMs) > 0 && moment(each.lastRunMs)],
+    ['Next run', (each) => Number(each.nextRunMs) > 0 && moment(each.nextRunMs)],
+    figure('Verified backups', (each) => each.backups, count),
+  ], ['Off. Turn it on with ', h('code', {}, 'kvasir backup schedule daily=7 weekly=4'), '.']);
+  page.poll(IDLE_MS, () => call('DescribeSchedule', {}), (status) => schedule.show(status.schedule ? [status] : []), schedule.say);
+  return card('Schedule', null, schedule);
+}
+
+function scheduleState(status) {
+  if (status.blocked || status.missed?.count) return 'overdue';
+  if (status.damaged?.count) return 'damaged';
+  return status.running ? 'running' : 'on';
+}
+
+function affected(label, tables) {
+  if (!tables?.count) return null;
+  const more = tables.count - tables.names.length;
+  return h('p', {}, `${label}: ${tables.names.join(', ')}${more > 0 ? ` and ${plural(more, 'other table')}` : ''}`);
 }
 
 function windows(status) {

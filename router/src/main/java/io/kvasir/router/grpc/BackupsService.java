@@ -23,6 +23,7 @@ public record BackupsService(Backups backups, CallDispatcher dispatcher)
                 .blocking(BackupsGrpc.getRestoreTableMethod(), backups::restoreTable)
                 .blocking(BackupsGrpc.getDescribeRestoreMethod(), backups::describeRestore)
                 .blocking(BackupsGrpc.getRestoreItemsMethod(), backups::restoreItems)
+                .blocking(BackupsGrpc.getDescribeScheduleMethod(), backups::describeSchedule)
                 .build();
     }
 }

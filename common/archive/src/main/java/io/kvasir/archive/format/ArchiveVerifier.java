@@ -53,6 +53,19 @@ public final class ArchiveVerifier {
         return verifier.report();
     }
 
+    /// Verifies one table's point-in-time recovery, if it has a base yet.
+    ///
+    /// @throws UncheckedIOException if the store fails
+    public static Report verifyTable(
+            BackupStore archive, String tableId, Consumer<Report> progress) {
+        ArchiveVerifier verifier = new ArchiveVerifier(archive, progress);
+        TableArchive table = new TableArchive(archive, tableId);
+        if (!table.timeline().bases().isEmpty()) {
+            verifier.table(table);
+        }
+        return verifier.report();
+    }
+
     private Report report() {
         return new Report(
                 backups, tables, objects, bytes, List.copyOf(problems), List.copyOf(gaps));

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -17,6 +18,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The on-demand backups of an archive. A backup shares no object with another. It exists once it
 /// has a manifest, and until it has a tombstone, which also hides what a stale worker writes later.
@@ -70,18 +73,22 @@ public final class BackupCatalog {
     /// The names of all backups' manifests, markers and labels.
     public static final class Listing {
         private final SortedSet<String> ids = new TreeSet<>();
-        private final List<Matcher> labels;
+        private final SortedSet<String> unlabelled;
+        private final Map<String, List<Matcher>> labelsByTable;
 
         private final List<String> names;
 
         private Listing(List<String> names) {
             this.names = names;
             List<Matcher> entries = matches(ENTRY, names);
-            labels = matches(LABEL, names);
+            List<Matcher> labels = matches(LABEL, names);
             entries.forEach(entry -> ids.add(entry.group(1)));
             entries.stream()
                     .filter(entry -> entry.group(2) != null)
                     .forEach(entry -> ids.remove(entry.group(1)));
+            unlabelled = new TreeSet<>(ids);
+            labels.forEach(label -> unlabelled.remove(label.group(1)));
+            labelsByTable = labels.stream().collect(Collectors.groupingBy(label -> label.group(2)));
         }
 
         public List<String> names() {
@@ -90,14 +97,16 @@ public final class BackupCatalog {
 
         /// See [BackupCatalog#ids(String, String)].
         public List<String> ids(String table, String name) {
-            SortedSet<String> found = new TreeSet<>(ids);
-            String tableHash = hash(table);
+            SortedSet<String> found = new TreeSet<>(unlabelled);
             String nameHash = hash(name);
-            labels.stream()
-                    .filter(label ->
-                            (!table.isEmpty() && !label.group(2).equals(tableHash))
-                                    || (!name.isEmpty() && !label.group(3).equals(nameHash)))
-                    .forEach(label -> found.remove(label.group(1)));
+            Stream<Matcher> labels =
+                    table.isEmpty()
+                            ? labelsByTable.values().stream().flatMap(List::stream)
+                            : labelsByTable.getOrDefault(hash(table), List.of()).stream();
+            labels.filter(label -> name.isEmpty() || label.group(3).equals(nameHash))
+                    .map(label -> label.group(1))
+                    .filter(ids::contains)
+                    .forEach(found::add);
             return List.copyOf(found);
         }
     }
@@ -177,6 +186,12 @@ public final class BackupCatalog {
 
     /// Deletes a backup, and the expired tombstones of others. Safe to repeat.
     public void delete(String id, long nowMs) {
+        deleteAlone(id, nowMs);
+        deleteExpiredTombstones(nowMs);
+    }
+
+    /// Deletes a backup without listing the others. Safe to repeat.
+    public void deleteAlone(String id, long nowMs) {
         try {
             if (!isDeleted(id)) {
                 archive.mark(ROOT + id + "/deleted-" + BackupStore.hex(nowMs));
@@ -186,6 +201,10 @@ public final class BackupCatalog {
             // until the data is deleted.
             purge(id);
         }
+    }
+
+    /// Deletes old tombstones, and whatever stale workers have written under them.
+    public void deleteExpiredTombstones(long nowMs) {
         for (Matcher entry : entries()) {
             String deletedAt = entry.group(2);
             if (deletedAt != null

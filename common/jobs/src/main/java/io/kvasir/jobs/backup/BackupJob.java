@@ -67,7 +67,11 @@ public final class BackupJob implements JobHandler {
         boolean wasScanning = captures.scans().delete(lease);
         boolean wasCopying = captures.logs().delete(lease);
         if (backup.getState() != Backup.State.CREATING) {
-            catalog.delete(backup.getId(), context.nowMs());
+            catalog.deleteAlone(backup.getId(), context.nowMs());
+            // This lists the whole archive. A schedule deletes many backups, so 1 in 256 does it.
+            if (!backup.getScheduled() || backup.getId().endsWith("00")) {
+                catalog.deleteExpiredTombstones(context.nowMs());
+            }
             if (wasScanning || wasCopying) {
                 // A part may still store an object.
                 return JobResult.again(Lease.DURATION);

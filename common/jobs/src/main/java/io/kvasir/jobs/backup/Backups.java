@@ -10,6 +10,8 @@ import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Parts;
+import io.kvasir.jobs.schedule.Schedule;
+import io.kvasir.jobs.schedule.ScheduleHealth;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -26,6 +28,7 @@ import io.kvasir.proto.v1.DeleteBackupRequest;
 import io.kvasir.proto.v1.DescribeBackupRequest;
 import io.kvasir.proto.v1.DescribeRecoveryRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
+import io.kvasir.proto.v1.DescribeScheduleRequest;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
@@ -37,12 +40,14 @@ import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreItemsResponse;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.RestoreTableRequest;
+import io.kvasir.proto.v1.ScheduleStatus;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.ManagedTables;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.TableAdmin;
+import io.kvasir.routing.map.ClusterMap;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -71,7 +76,7 @@ public final class Backups implements AutoCloseable {
     private static final Duration FIRST_BASE_WAIT = Duration.ofSeconds(5);
     private static final int DAYS_MAX = 35;
     private static final Pattern NAME = Pattern.compile("[\\w.-]{3,255}");
-    private static final DateTimeFormatter DEFAULT_NAME =
+    static final DateTimeFormatter DEFAULT_NAME =
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /// Limits per router. A writer needs about 20 MB of heap, and a reader 40 MB.
@@ -92,9 +97,11 @@ public final class Backups implements AutoCloseable {
     private final OnDemandBackups onDemand;
     private final RestorePoints points;
     private final RestoreJob restores;
+    private final ScheduleWatcher schedules;
     private final BackupThreads threads = new BackupThreads();
     private final Semaphore itemRestores = new Semaphore(1, true);
     private long clockUpdatedNanos;
+    private volatile Optional<Schedule> schedule = Optional.empty();
     private volatile Optional<Archive> defaultArchive = Optional.empty();
     private volatile SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
     private volatile Supplier<List<HealthProblem>> problems = List::of;
@@ -118,6 +125,23 @@ public final class Backups implements AutoCloseable {
         this.onDemand = new OnDemandBackups(context);
         this.points = new RestorePoints(context);
         this.restores = new RestoreJob(context, managed, points);
+        this.schedules = new ScheduleWatcher(context, () -> schedule, this::userTables);
+    }
+
+    /// @param wanted empty if the schedule is off
+    public void useSchedule(Optional<Schedule> wanted) {
+        schedule = wanted;
+    }
+
+    private List<io.kvasir.model.table.Table> userTables() {
+        ClusterMap map = core.map();
+        if (!map.isComplete()) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE, "the router has no partition map yet");
+        }
+        return map.tables().stream()
+                .filter(table -> !SystemTableNames.contains(table.name().value()))
+                .toList();
     }
 
     /// Replaces the archives. Running jobs continue in the archive of the same name.
@@ -168,6 +192,8 @@ public final class Backups implements AutoCloseable {
         threads.repeat(
                 "read the progress of recovery", Duration.ofSeconds(3), ages::refreshContinuous);
         threads.repeat("list backups", INTERVAL, ages::refreshOnDemand);
+        schedules.measure(registry);
+        threads.repeat("check the backup schedule", Duration.ofSeconds(3), schedules::check);
     }
 
     /// Starts the background work. Call it once, when there is an archive.
@@ -176,6 +202,12 @@ public final class Backups implements AutoCloseable {
         runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
         runner.register(IdleRecoveryJob.KIND, PARENTS_MAX, new IdleRecoveryJob(context));
         runner.register(RestoreJob.KIND, PARENTS_MAX, restores);
+        runner.register(
+                ScheduleJob.KIND, 1, new ScheduleJob(context, () -> schedule, this::userTables));
+        runner.register(
+                HistoryJob.KIND,
+                READERS_MAX,
+                new HistoryJob(context, () -> schedule, restores::isReading));
         CaptureJobs captures = new CaptureJobs(context);
         RangeRestore ranges = new RangeRestore(context);
         runner.register(CaptureJobs.SCAN_KIND, WRITERS_MAX, captures);
@@ -204,6 +236,15 @@ public final class Backups implements AutoCloseable {
     /// Why tables are not being archived, as of a few seconds ago.
     public List<HealthProblem> problems() {
         return problems.get();
+    }
+
+    /// The age of the newest restorable state and the schedule's warnings, as of a few seconds ago.
+    public List<HealthProblem> scheduleProblems() {
+        return ScheduleHealth.of(schedules.status(), false);
+    }
+
+    public ScheduleStatus describeSchedule(DescribeScheduleRequest request, Caller caller) {
+        return read(caller, schedules::describe);
     }
 
     public RestorePoints points() {
@@ -296,6 +337,9 @@ public final class Backups implements AutoCloseable {
                                 throw new RequestFailedException(
                                         ErrorCode.BACKUP_IN_USE,
                                         "backup " + backup.getId() + " is being restored");
+                            }
+                            if (backup.getScheduled()) {
+                                HistoryJob.forget(context.jobs(), backup);
                             }
                             return onDemand.delete(backup, caller);
                         });

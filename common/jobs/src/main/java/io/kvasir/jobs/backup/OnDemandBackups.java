@@ -39,22 +39,28 @@ public final class OnDemandBackups {
 
     /// Fixes one version for all tables, and starts a job for each.
     public List<Backup> start(List<LiveTable> tables, String name, String archive, Caller caller) {
+        return start(tables, plan(tables, name, archive), caller);
+    }
+
+    /// Chooses the ids of new backups, without any effect.
+    List<Backup> plan(List<LiveTable> tables, String name, String archive) {
         Backup template =
                 Backup.newBuilder()
                         .setName(name)
                         .setArchive(context.archive(archive))
                         .setState(Backup.State.CREATING)
                         .build();
-        List<Backup> backups =
-                tables.stream()
-                        .map(table ->
-                                template.toBuilder()
-                                        .setId(
-                                                BackupCatalog.newId(
-                                                        context.nowMs(), context.random()))
-                                        .setTable(table.definition())
-                                        .build())
-                        .toList();
+        return tables.stream()
+                .map(table ->
+                        template.toBuilder()
+                                .setId(BackupCatalog.newId(context.nowMs(), context.random()))
+                                .setTable(table.definition())
+                                .build())
+                .toList();
+    }
+
+    /// Starts planned backups. No job is created unless it succeeds or fails with OUTCOME_UNKNOWN.
+    List<Backup> start(List<LiveTable> tables, List<Backup> backups, Caller caller) {
         long version = fixVersion(backups, caller);
         List<Backup> started =
                 backups.stream()
@@ -74,7 +80,10 @@ public final class OnDemandBackups {
         } catch (RequestFailedException e) {
             throw new RequestFailedException(
                     ErrorCode.OUTCOME_UNKNOWN,
-                    "backup " + name + " may have started; list the backups: " + e.getMessage());
+                    "backup "
+                            + started.getFirst().getName()
+                            + " may have started; list the backups: "
+                            + e.getMessage());
         }
         return started;
     }
@@ -221,6 +230,7 @@ public final class OnDemandBackups {
                         || filter.getName().equals(backup.getName()))
                 && (filter.getArchive().isEmpty()
                         || filter.getArchive().equals(backup.getArchive()))
+                && (!filter.hasScheduled() || filter.getScheduled() == backup.getScheduled())
                 && backup.getTimeMs() >= filter.getFromMs()
                 && (filter.getToMs() == 0 || backup.getTimeMs() < filter.getToMs());
     }
@@ -230,10 +240,8 @@ public final class OnDemandBackups {
                 BackupJobState.newBuilder()
                         .setBackup(backup.toBuilder().setState(Backup.State.DELETED))
                         .build();
-        if (context.jobs().update(BackupJob.KIND, backup.getId(), _ -> deleted).isPresent()) {
+        if (context.jobs().upsert(BackupJob.KIND, backup.getId(), deleted, _ -> deleted)) {
             releaseHolds(List.of(backup), caller);
-        } else {
-            context.jobs().create(BackupJob.KIND, backup.getId(), deleted);
         }
         return deleted.getBackup();
     }

@@ -20,6 +20,7 @@ public enum ClusterSetting {
     AUTOMATIC_BALANCE(Type.FLAG, Effect.AT_ONCE, "control-plane"),
     AUTOMATIC_MERGE(Type.FLAG, Effect.AT_ONCE, "control-plane"),
     AUTOMATIC_SPLIT(Type.FLAG, Effect.AT_ONCE, "control-plane"),
+    BACKUP_SCHEDULE(Type.TEXT, Effect.AT_ONCE, "router"),
     COPY_RATE(Type.SIZE, Effect.AT_ONCE, "node"),
     DYNAMODB_ACCOUNT(Type.ACCOUNT, Effect.AT_RESTART, "router"),
     DYNAMODB_REGION(Type.REGION, Effect.AT_RESTART, "router"),

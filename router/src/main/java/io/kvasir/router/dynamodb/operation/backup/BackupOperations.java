@@ -103,7 +103,7 @@ public final class BackupOperations {
         Namespace namespace = calls.core().namespace(call);
         boolean mayMatch =
                 calls.backups().isPresent()
-                        && List.of("USER", "ALL").contains(request.text("BackupType", "USER"));
+                        && !request.text("BackupType", "USER").equals("AWS_BACKUP");
         ListBackupsResponse page =
                 mayMatch
                         ? calls.run(call, (backups, by) -> backups.listBackups(filter, by))
@@ -142,6 +142,10 @@ public final class BackupOperations {
         Optional.ofNullable(request.text("ExclusiveStartBackupArn"))
                 .ifPresent(
                         start -> filter.setExclusiveStartId(ChildArn.parse("backup", start).id()));
+        String type = request.text("BackupType", "USER");
+        if (!type.equals("ALL")) {
+            filter.setScheduled(type.equals("SYSTEM"));
+        }
         request.millis("TimeRangeLowerBound").ifPresent(filter::setFromMs);
         // 0 would mean no bound.
         request.millis("TimeRangeUpperBound").ifPresent(ms -> filter.setToMs(Math.max(1, ms)));
@@ -186,7 +190,7 @@ public final class BackupOperations {
         reply.text("BackupName", backup.getName());
         reply.whole("BackupSizeBytes", backup.getProgress().getBytes());
         reply.text("BackupStatus", backup.getState().name());
-        reply.text("BackupType", "USER");
+        reply.text("BackupType", backup.getScheduled() ? "SYSTEM" : "USER");
         reply.time("BackupCreationDateTime", Instant.ofEpochMilli(backup.getTimeMs()));
     }
 }
