@@ -3,7 +3,9 @@
      loggers. `kvasir dev` writes to a file in its data folder instead (the two kvasir.log properties). -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <variable name="line" value="time=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} level=%level logger=%logger{0} thread=%thread msg=&quot;%replace(%msg){'&quot;','\\&quot;'}&quot;%n%ex{20}"/>
+  <conversionRule conversionWord="escaped" class="io.kvasir.cli.server.LogEscapes$Text"/>
+  <conversionRule conversionWord="stack" class="io.kvasir.cli.server.LogEscapes$Stack"/>
+  <variable name="line" value="time=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} level=%level logger=%logger{0} thread=%escaped(%thread){} msg=&quot;%escaped(%msg){}&quot;%n%stack{20}"/>
 
   <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="io.kvasir.cli.server.HarmlessErrorFilter"/>

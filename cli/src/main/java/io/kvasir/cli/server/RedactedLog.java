@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.TableName;
@@ -73,7 +74,7 @@ final class RedactedLog extends AppenderBase<ILoggingEvent> {
                                         event.getInstant(),
                                         event.getLevel(),
                                         event.getLoggerName(),
-                                        message(event)));
+                                        ErrorText.line(message(event))));
         IThrowableProxy thrown = event.getThrowableProxy();
         for (int i = 0; thrown != null && i < CAUSES_MAX; i++) {
             text.append(thrown.getClassName()).append('\n');

@@ -14,6 +14,7 @@ import io.kvasir.engines.trigger.HttpTarget;
 import io.kvasir.engines.trigger.ProcessTarget;
 import io.kvasir.engines.trigger.Target;
 import io.kvasir.engines.trigger.Trigger;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
@@ -212,7 +213,11 @@ public final class RunCommand implements Callable<Integer> {
         announceIfNew(failed);
         Trigger trigger =
                 new Trigger(
-                        new Attempts(target, attempts, pause, screen.err()::println),
+                        new Attempts(
+                                target,
+                                attempts,
+                                pause,
+                                line -> screen.err().println(ErrorText.line(line))),
                         failed,
                         events::formatOf);
         List<ChangeGroup> members = new ArrayList<>();

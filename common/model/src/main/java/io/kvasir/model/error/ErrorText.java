@@ -20,6 +20,23 @@ public final class ErrorText {
         return abbreviated(text, VALUE_CHARS_MAX);
     }
 
+    /// Escapes line breaks and other control characters as JSON does, so that the text can neither
+    /// start another line of a log nor send commands to a terminal.
+    public static String line(String text) {
+        StringBuilder line = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (each == '\n') {
+                line.append("\\n");
+            } else if (Character.isISOControl(each) || each == '\u2028' || each == '\u2029') {
+                line.append("\\u%04X".formatted((int) each));
+            } else {
+                line.append(each);
+            }
+        }
+        return line.toString();
+    }
+
     private static String abbreviated(String text, int charsMax) {
         if (text.length() <= charsMax) {
             return text;

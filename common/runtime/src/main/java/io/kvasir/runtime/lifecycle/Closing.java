@@ -51,11 +51,8 @@ public final class Closing implements AutoCloseable {
                         .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                         .join();
         if (!ended) {
-            LOG.error(
-                    "{} has not closed in {}; continuing the shutdown\n{}",
-                    name,
-                    timeout,
-                    stacks());
+            LOG.error("{} has not closed in {}; continuing the shutdown", name, timeout);
+            stacks().lines().forEach(line -> LOG.warn("{}", line));
         }
     }
 
