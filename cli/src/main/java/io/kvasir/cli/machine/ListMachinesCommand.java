@@ -8,6 +8,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.v1.MachineList;
 import io.kvasir.proto.v1.MachineStatus;
 import io.kvasir.proto.v1.MachineStatus.State;
@@ -133,14 +134,14 @@ public final class ListMachinesCommand implements Callable<Integer> {
                         .map(each ->
                                 new Row(
                                         each.machine().getId(),
-                                        each.machine().getAddress().getHost(),
+                                        MachineAddresses.current(each.machine()).getHost(),
                                         each.isReachable() ? "reachable" : "unreachable",
                                         each.isVoter(),
                                         Optional.empty()))
                         .toList());
         screen.err()
                 .println(
-                        "error: no leader of the control plane responds ("
+                        "error: cannot reach a leader of the control plane ("
                                 + cause
                                 + "), so this is the local member list, which may be out of date; `kvasir cluster health` has the next step");
         return 1;

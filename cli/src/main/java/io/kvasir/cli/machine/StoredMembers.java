@@ -1,5 +1,6 @@
 package io.kvasir.cli.machine;
 
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.v1.MachineStatus.State;
@@ -39,7 +40,8 @@ record StoredMembers(List<Probed> members) {
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(
-                            machine.getAddress().getHost(), machine.getAddress().getAgentPort()),
+                            MachineAddresses.current(machine).getHost(),
+                            MachineAddresses.current(machine).getAgentPort()),
                     PROBE_MILLIS);
             return true;
         } catch (IOException e) {

@@ -45,7 +45,10 @@ public final class ControlPlaneCommand extends ServerCommand<ControlPlaneConfig>
         screen.out().println(text.stripTrailing());
     }
 
-    @Command(name = "add", description = "Add a voter.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "add",
+            description = "Add a voter. Only for separate servers.",
+            mixinStandardHelpOptions = true)
     void add(
             @Mixin Connection connection,
             @Parameters(paramLabel = "ID", description = "A running control plane.") String id) {
@@ -53,7 +56,10 @@ public final class ControlPlaneCommand extends ServerCommand<ControlPlaneConfig>
         screen.out().println(id + " is a voter; add it to the settings of all servers");
     }
 
-    @Command(name = "remove", description = "Remove a voter.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "remove",
+            description = "Remove a voter. Only for separate servers.",
+            mixinStandardHelpOptions = true)
     void remove(
             @Mixin Connection connection,
             @Parameters(paramLabel = "ID", description = "The voter's ID.") String id) {

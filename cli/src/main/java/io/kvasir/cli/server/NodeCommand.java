@@ -111,7 +111,10 @@ public final class NodeCommand extends ServerCommand<NodeConfig> {
         return change(target, ClusterAdmin::endMaintenance);
     }
 
-    @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")
+    @Command(
+            name = "remove",
+            description =
+                    "Remove an empty, stopped node from the cluster. Under `kvasir start`, use `kvasir machine remove` instead.")
     int remove(@Mixin Target target) {
         return change(target, ClusterAdmin::remove);
     }

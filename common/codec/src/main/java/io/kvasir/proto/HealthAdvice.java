@@ -21,13 +21,16 @@ public final class HealthAdvice {
     public static final String START =
             "still has its data, start it (`systemctl start kvasir`, or `kvasir start` without the package)";
 
-    public static final String JOIN = "join a new machine with a token from `kvasir machine token`";
+    /// The variable works with the package and without it. A first start without it founds a
+    /// cluster.
+    public static final String JOIN =
+            "join a new machine (set its KVASIR_JOIN to a token from `kvasir machine token` before its first start)";
 
     /// The step for a machine that is down, if the report does not come with its id.
     public static final String MACHINE_DOWN =
             "if the machine "
                     + START
-                    + "; if it is lost for good, run `kvasir machine remove ID`, and "
+                    + "; if it or its data is lost for good, run `kvasir machine remove ID`, and "
                     + JOIN;
 
     private static final String NO_CONTROL_PLANE = "control-plane-unavailable";

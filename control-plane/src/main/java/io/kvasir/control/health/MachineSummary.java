@@ -4,6 +4,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
@@ -175,7 +176,7 @@ final class MachineSummary {
     private HealthProblem problem(
             Affected affected, HealthReport report, boolean isNeeded, int replicationFactor) {
         String id = affected.machine().getId();
-        String name = id + " (" + affected.machine().getAddress().getHost() + ") ";
+        String name = id + " (" + MachineAddresses.current(affected.machine()).getHost() + ") ";
         if (affected.isRemoved() && affected.isAbsent()) {
             return HealthReports.degraded(
                     Finding.DOWN.code,
@@ -229,7 +230,7 @@ final class MachineSummary {
                         + start
                         + "; only if it is lost for good, preview a recovery with `kvasir partition recover --all`"
                 : start
-                        + "; if it is lost for good, run `kvasir machine remove "
+                        + "; if it or its data is lost for good, run `kvasir machine remove "
                         + id
                         + "`, and "
                         + HealthAdvice.JOIN;

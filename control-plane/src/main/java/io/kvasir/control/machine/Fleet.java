@@ -235,7 +235,7 @@ public record Fleet(
                     HealthReports.degraded(
                                     "one-copy",
                                     "the data has one copy until three machines run",
-                                    HealthAdvice.JOIN + ", until three run")
+                                    "until three run, " + HealthAdvice.JOIN)
                             .toBuilder()
                             .setVerdict(HealthReport.Verdict.HEALTHY)
                             .build());
