@@ -178,7 +178,7 @@ class StreamLogAppenderIT {
     }
 
     private static Object stream(StreamLogAppender appender) {
-        return FieldSupport.EXTRACTION.fieldValue("stream", Object.class, appender);
+        return FieldSupport.EXTRACTION.fieldValue("sender.stream", Object.class, appender);
     }
 
     private static void awaited(CountDownLatch latch) {

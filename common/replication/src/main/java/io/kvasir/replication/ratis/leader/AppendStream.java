@@ -199,7 +199,7 @@ final class AppendStream
 
         @Override
         public void failPending() {
-            appender.defer(() -> appender.sendAgain(AppendStream.this, call, firstIndex));
+            appender.defer(() -> appender.sender().sendAgain(AppendStream.this, call, firstIndex));
         }
     }
 
@@ -216,8 +216,9 @@ final class AppendStream
             case SUCCESS -> succeeded(follower, reply);
             case NOT_LEADER -> appender.defer(() -> appender.onFollowerTerm(reply.getTerm()));
             case INCONSISTENCY ->
-                    appender.defer(
-                            () -> appender.rejected(this, call, firstIndex, reply.getNextIndex()));
+                    appender.defer(() ->
+                            appender.sender()
+                                    .rejected(this, call, firstIndex, reply.getNextIndex()));
             default -> LOG.warn("{}: answered {}", appender, reply.getResult());
         }
         appender.getLeaderState().onAppendEntriesReply(appender, reply);
@@ -249,11 +250,11 @@ final class AppendStream
 
     @Override
     public void onError(Throwable error) {
-        appender.defer(() -> appender.ended(this, Status.fromThrowable(error)));
+        appender.defer(() -> appender.sender().ended(this, Status.fromThrowable(error)));
     }
 
     @Override
     public void onCompleted() {
-        appender.defer(() -> appender.ended(this, Status.OK));
+        appender.defer(() -> appender.sender().ended(this, Status.OK));
     }
 }
