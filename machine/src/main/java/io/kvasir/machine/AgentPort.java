@@ -28,6 +28,7 @@ import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
+import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.routing.ControlPlaneCalls;
 import io.kvasir.runtime.tls.MemberTls;
 import io.kvasir.runtime.tls.PinnedKeys;
@@ -40,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's gRPC server. It forwards joins to the leader, gives peers the member list, and
@@ -58,9 +60,11 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
     private final Semaphore joins = new Semaphore(JOINS_MAX);
 
     /// The keys that may connect to this port. They include those of removed machines, which could
-    /// not otherwise learn of their removal.
+    /// not otherwise learn of their removal, and that of the join secret, for probes.
     private final PinnedKeys known = new PinnedKeys();
 
+    private final ProbeService probes = new ProbeService();
+    private final TlsMaterial material;
     private final Server server;
     private volatile Members members;
 
@@ -73,10 +77,11 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
             throws IOException {
         this.leader = leader;
         this.connections = connections;
+        material = tls.material();
         publish(members);
         ServerCredentials credentials =
                 TlsServerCredentials.newBuilder()
-                        .keyManager(tls.material().keyManager())
+                        .keyManager(probes.keyManager(material))
                         .trustManager(known)
                         .clientAuth(TlsServerCredentials.ClientAuth.OPTIONAL)
                         .build();
@@ -90,6 +95,7 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
                         .permitKeepAliveWithoutCalls(true)
                         .addService(this)
+                        .addService(probes)
                         .fallbackHandlerRegistry(new Redirects())
                         .intercept(this)
                         .build()
@@ -98,7 +104,12 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
 
     void publish(Members next) {
         members = next;
-        known.set(next.list().getMachinesList().stream().map(Machine::getKey).toList());
+        probes.publish(next.list(), material);
+        known.set(
+                Stream.concat(
+                                next.list().getMachinesList().stream().map(Machine::getKey),
+                                probes.key().stream())
+                        .toList());
     }
 
     @Override

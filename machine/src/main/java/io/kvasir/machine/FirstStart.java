@@ -13,6 +13,7 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.AdmitRequest;
 import io.kvasir.proto.internal.v1.JoinToken;
+import io.kvasir.proto.internal.v1.ListedMachines;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
@@ -56,11 +57,11 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
             join(token.get());
         } else if (directory.has(MachineDirectory.JOINING)) {
             throw new InvalidArgumentException(
-                    "an earlier join did not finish; repeat it with --join, or empty "
+                    "an earlier join did not finish; repeat it with a token or the join secret, or empty "
                             + directory.path()
                             + " to start a new cluster");
         } else {
-            found();
+            found(Optional.empty());
         }
     }
 
@@ -74,7 +75,8 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
         return directory.text(MachineDirectory.REQUEST);
     }
 
-    private void found() throws IOException {
+    /// Creates a cluster, which admits the listed machines if there are any.
+    void found(Optional<ListedMachines> listed) throws IOException {
         String request = signingRequest();
         Registry seed =
                 Registry.NONE.changed(first -> {
@@ -84,6 +86,7 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
                                     .setCluster(new SecureRandom().nextLong())
                                     .setCertificateSeconds(
                                             settings.certificateLifetime().toSeconds());
+                    listed.ifPresent(members::setListed);
                     Admissions.add(members, settings.address(), SIGNER.keyOf(request))
                             .setAppointment(1);
                 });

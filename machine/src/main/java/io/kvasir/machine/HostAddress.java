@@ -72,8 +72,7 @@ final class HostAddress {
     /// Checks that the host is an address of this machine. A member's host cannot be changed after
     /// it has joined, so a typing error must be caught before that.
     static void requireOwn(String host) throws SocketException {
-        InetAddress address = new InetSocketAddress(host, 0).getAddress();
-        if (address == null || !isOwn(address)) {
+        if (!resolvesToOwn(host)) {
             throw new InvalidArgumentException(
                     "--host "
                             + host
@@ -95,6 +94,11 @@ final class HostAddress {
                             + host
                             + ", which is not an address of this machine; restore the address, or remove the machine and join with an empty directory");
         }
+    }
+
+    static boolean resolvesToOwn(String host) throws SocketException {
+        InetAddress address = new InetSocketAddress(host, 0).getAddress();
+        return address != null && isOwn(address);
     }
 
     private static boolean isOwn(InetAddress address) throws SocketException {

@@ -185,8 +185,12 @@ public final class DisposableCluster implements AutoCloseable {
         return List.copyOf(servers.servers());
     }
 
+    /// @param name or an id in the cluster
     public ServerProcess server(String name) {
-        return servers.server(name);
+        return all().stream()
+                .filter(each -> each.isKnownAs(name))
+                .findFirst()
+                .orElseGet(() -> servers.server(name));
     }
 
     /// `host:port` of each router's gRPC port.

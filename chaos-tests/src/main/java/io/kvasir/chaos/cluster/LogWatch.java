@@ -29,6 +29,7 @@ public final class LogWatch implements AutoCloseable {
                     "time=\\S+ level=ERROR |\\{\".*\"level\":\"ERROR\"|Exception in thread "
                             + "|Terminating due to |# A fatal error has been detected");
 
+    private final List<ServerProcess> servers;
     private final List<Log> logs;
     private final Thread loop;
     private volatile boolean closed;
@@ -44,6 +45,7 @@ public final class LogWatch implements AutoCloseable {
     }
 
     public LogWatch(List<ServerProcess> servers) {
+        this.servers = servers;
         this.logs = servers.stream().map(server -> new Log(server.name(), server.log())).toList();
         this.loop = Thread.ofVirtual().name("log-watch").start(this::run);
     }
@@ -67,7 +69,16 @@ public final class LogWatch implements AutoCloseable {
     /// All snapshot pulls so far, in order for each receiver.
     public synchronized List<SnapshotPull> pulls() {
         logs.forEach(Log::read);
-        return logs.stream().flatMap(log -> log.events.pulls().stream()).toList();
+        return logs.stream().flatMap(log -> log.events.pulls().stream()).map(this::named).toList();
+    }
+
+    /// Logs name the source by its id, and faults by the name of its process.
+    private SnapshotPull named(SnapshotPull pull) {
+        return servers.stream()
+                .filter(server -> server.isKnownAs(pull.source()))
+                .findFirst()
+                .map(server -> pull.withSource(server.name()))
+                .orElse(pull);
     }
 
     public long snapshotsInstalled() {

@@ -78,6 +78,16 @@ public record MachineCluster(DisposableCluster cluster) {
         user.accept(new Credentials(admin.getKey(), admin.getValue()));
     }
 
+    /// Erases the whole directory of a stopped machine.
+    public void wipe(ServerProcess machine) throws IOException {
+        LoopDisks.wipe(cluster.backend().mounts().reached(machine.data()));
+    }
+
+    /// Starts a wiped machine, and records the id that the cluster gives it.
+    public void startAfterWipe(ServerProcess machine) throws IOException {
+        machine.addId(start(machine).self().getId());
+    }
+
     private MachineDirectory start(ServerProcess machine) throws IOException {
         MachineDirectory directory =
                 new MachineDirectory(cluster.backend().mounts().reached(machine.data()));

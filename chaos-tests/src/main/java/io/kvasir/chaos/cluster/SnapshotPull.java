@@ -25,6 +25,10 @@ public record SnapshotPull(
                 : this;
     }
 
+    SnapshotPull withSource(String name) {
+        return new SnapshotPull(receiver, partition, name, begunNanos, endedNanos, state, removed);
+    }
+
     SnapshotPull withReplicaRemoved() {
         return new SnapshotPull(
                 receiver, partition, source, begunNanos, endedNanos, state, /* removed= */ true);

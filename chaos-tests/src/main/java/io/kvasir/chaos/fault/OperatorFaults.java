@@ -85,7 +85,7 @@ final class OperatorFaults {
                         .map(PartitionStatus::getPartition)
                         .filter(each -> each.getId() == partition)
                         .flatMap(each -> nodesOf(each).stream())
-                        .filter(node -> !nodes.contains(node))
+                        .filter(node -> !nodes.contains(cluster.server(node).name()))
                         .findFirst()
                         .orElse("");
         return ordered(
@@ -100,7 +100,7 @@ final class OperatorFaults {
         String to =
                 drawn(
                         cluster.nodes().stream()
-                                .map(ServerProcess::name)
+                                .map(ServerProcess::id)
                                 .filter(name -> !holders.contains(name))
                                 .toList());
         return command(
@@ -172,7 +172,7 @@ final class OperatorFaults {
     /// @throws IllegalStateException if the node still holds replicas on timeout
     private String emptied(ServerProcess node) throws InterruptedException {
         long start = System.nanoTime();
-        while (watch.now().filter(now -> isEmpty(now, node.name())).isEmpty()) {
+        while (watch.now().filter(now -> isEmpty(now, node.id())).isEmpty()) {
             if (System.nanoTime() - start > DRAINED_NANOS_MAX) {
                 throw new IllegalStateException("the drained node still holds replicas");
             }
@@ -212,7 +212,7 @@ final class OperatorFaults {
     }
 
     private static ChangeNodeRequest change(ServerProcess node, Change change) {
-        return ChangeNodeRequest.newBuilder().setNode(node.name()).setChange(change).build();
+        return ChangeNodeRequest.newBuilder().setNode(node.id()).setChange(change).build();
     }
 
     private <Q> String ordered(MethodDescriptor<Q, OperationResponse> method, Q request) {

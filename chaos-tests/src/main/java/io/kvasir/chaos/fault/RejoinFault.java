@@ -33,6 +33,7 @@ final class RejoinFault {
     private static final long LASTS_MILLIS_MIN = 4_000;
     private static final long LASTS_MILLIS_MAX = 10_000;
 
+    private final DisposableCluster cluster;
     private final ClusterWatch watch;
     private final ServerLinks network;
     private final List<String> nodes;
@@ -48,9 +49,10 @@ final class RejoinFault {
             ServerLinks network,
             Partition partition,
             RandomGenerator random) {
+        this.cluster = cluster;
         this.watch = watch;
         this.network = network;
-        this.nodes = cluster.nodes().stream().map(ServerProcess::name).toList();
+        this.nodes = cluster.nodes().stream().map(ServerProcess::id).toList();
         this.partition = partition.getId();
         // Followers first, then the leader, then the nodes without a replica. A leader that moves
         // must first transfer its leadership, which on a busy machine can outlast the fault.
@@ -147,8 +149,10 @@ final class RejoinFault {
         for (String inside : side) {
             for (String outside : nodes) {
                 if (!side.contains(outside)) {
-                    network.cut(inside, outside);
-                    network.cut(outside, inside);
+                    String one = cluster.server(inside).name();
+                    String other = cluster.server(outside).name();
+                    network.cut(one, other);
+                    network.cut(other, one);
                 }
             }
         }

@@ -26,7 +26,7 @@ final class TargetSelector {
     boolean canLose(ServerProcess node) {
         return watch.now()
                 .filter(now ->
-                        ReplicaHealth.bearsLossOf(node.name(), now, FaultDriver.ENTRIES_BEHIND_MAX))
+                        ReplicaHealth.bearsLossOf(node.id(), now, FaultDriver.ENTRIES_BEHIND_MAX))
                 .isPresent();
     }
 
@@ -52,9 +52,10 @@ final class TargetSelector {
                 watch.last().stream()
                         .flatMap(last -> last.getPartitionsList().stream())
                         .map(PartitionStatus::getPartition)
-                        .filter(partition -> partition.getLeader().equals(leader.name()))
+                        .filter(partition -> partition.getLeader().equals(leader.id()))
                         .flatMap(partition -> OperatorFaults.nodesOf(partition).stream())
-                        .filter(node -> !node.equals(leader.name()))
+                        .filter(node -> !node.equals(leader.id()))
+                        .map(node -> cluster.server(node).name())
                         .toList();
         int drawn = random.nextInt(Math.max(1, followers.size()));
         return List.of(
@@ -69,7 +70,7 @@ final class TargetSelector {
         ServerProcess best = cluster.nodes().get(start);
         for (int i = 1; i < cluster.nodes().size(); i++) {
             ServerProcess node = cluster.nodes().get((start + i) % cluster.nodes().size());
-            if (leaders.getOrDefault(node.name(), 0L) < leaders.getOrDefault(best.name(), 0L)) {
+            if (leaders.getOrDefault(node.id(), 0L) < leaders.getOrDefault(best.id(), 0L)) {
                 best = node;
             }
         }

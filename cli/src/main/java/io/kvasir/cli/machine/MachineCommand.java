@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             RemoveMachineCommand.class,
             RevokeTokensCommand.class,
             RotateAuthorityCommand.class,
+            SecretCommand.class,
             TokenCommand.class,
         },
         mixinStandardHelpOptions = true,

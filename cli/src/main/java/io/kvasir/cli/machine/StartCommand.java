@@ -7,7 +7,10 @@ import io.kvasir.cli.server.ShutdownHook;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.control.machine.JoinSecret;
 import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.control.machine.SharedConfiguration;
+import io.kvasir.machine.ListedStart;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.machine.MachineSettings.Port;
@@ -27,15 +30,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /// The `start` command, which runs one machine of a secured cluster.
 @Command(
         name = "start",
         description = {
-            "Run this machine of a secured cluster: a new one, or with --join an existing one.",
+            "Run this machine of a secured cluster: a new one, or with a join token an existing one. Machines with the same join secret and the same --machines form one cluster, in any order.",
             "Later starts remember all options and need no token. Ports and the servers' settings can be given as --KEY=VALUE; see docs/MACHINES.md."
         },
         mixinStandardHelpOptions = true)
@@ -82,6 +90,10 @@ public final class StartCommand implements Callable<Integer> {
                     "The memory to use, such as 8GB (default: half of the machine's, or a container's limit).")
     private @Nullable String memory;
 
+    @Mixin private SharedOptions sharedOptions;
+
+    @Spec private CommandSpec spec;
+
     @Unmatched private List<String> others = new ArrayList<>();
 
     public StartCommand(Screen screen) {
@@ -93,8 +105,14 @@ public final class StartCommand implements Callable<Integer> {
         MachineDirectory usual = MachineDirectory.usual(System.getenv());
         MachineDirectory directory = data == null ? usual : new MachineDirectory(data);
         boolean isNew = !directory.isMember();
-        Optional<JoinToken> join = token(isNew);
         Map<String, String> flags = flags();
+        Optional<JoinToken> join = token(isNew);
+        boolean isListed = isNew && sharedOptions.isGiven();
+        if (isListed && join.isPresent()) {
+            throw new InvalidArgumentException("pass either a join token or a join secret");
+        }
+        Optional<SharedConfiguration> shared =
+                isListed ? Optional.of(sharedOptions.read()) : Optional.empty();
         if (data != null && !usual.linkTo(directory)) {
             screen.warn(
                     "other commands and later starts need: export "
@@ -104,12 +122,21 @@ public final class StartCommand implements Callable<Integer> {
         }
         LibraryLogs.join();
         ProcessEnd.watchThreads();
+        if (shared.isPresent()) {
+            Logger log = LoggerFactory.getLogger(ListedStart.class);
+            new ListedStart(directory, flags, shared.get(), log::info).run();
+        }
+        if (sharedOptions.isGiven()) {
+            // An empty host would restore the detected one, instead of that from the list.
+            flags.remove("host", "");
+        }
         RunningMachine machine = RunningMachine.start(directory, flags, join);
         try (var _ = new ShutdownHook(machine::requestStop);
                 machine) {
 
             if (machine.awaitReady()) {
-                greet(machine.id(), directory, isNew && join.isEmpty());
+                greet(machine.id(), directory, isNew && join.isEmpty() && !isListed);
+                checkShared(directory);
             }
             if (machine.awaitEnd()) {
                 screen.out()
@@ -122,9 +149,31 @@ public final class StartCommand implements Callable<Integer> {
         return 0;
     }
 
+    /// A member needs no join secret, so a wrong one does not keep it from starting.
+    private void checkShared(MachineDirectory directory) {
+        String consequence = "; this machine could not return after the loss of its disk";
+        try {
+            if (sharedOptions.isGiven()
+                    && !sharedOptions.read().isAcceptedBy(directory.members())) {
+                screen.warn(
+                        "the cluster does not accept this join secret and --machines"
+                                + consequence
+                                + "; see `kvasir machine accept-secret --help`");
+            }
+        } catch (InvalidArgumentException e) {
+            screen.warn(e.getMessage() + consequence);
+        }
+    }
+
     private Map<String, String> flags() {
+        if (spec.commandLine().getParseResult().originalArgs().stream()
+                .anyMatch(each -> each.contains(JoinSecret.PREFIX))) {
+            throw new InvalidArgumentException(
+                    "other users can read arguments; pass the join secret in --join-secret-file or the variable KVASIR_JOIN_SECRET");
+        }
         if (others.stream().anyMatch(each -> each.startsWith(JoinTokens.PREFIX))) {
-            throw new InvalidArgumentException("a token must follow --join");
+            throw new InvalidArgumentException(
+                    "pass the token in --join-file or the variable KVASIR_JOIN");
         }
         Map<String, String> flags = ServerCommand.parsed(others);
         Optional.ofNullable(host).ifPresent(value -> flags.put("host", value));
@@ -138,6 +187,10 @@ public final class StartCommand implements Callable<Integer> {
     private Optional<JoinToken> token(boolean isNew) throws IOException {
         if (token != null && tokenFile != null) {
             throw new InvalidArgumentException("pass only one of --join and --join-file");
+        }
+        if (spec.commandLine().getParseResult().hasMatchedOption("--join")) {
+            screen.warn(
+                    "other users of this machine can read the token with `ps`; prefer --join-file or the variable KVASIR_JOIN");
         }
         String text = token;
         if (tokenFile != null && (isNew || Files.exists(tokenFile))) {
@@ -164,7 +217,7 @@ public final class StartCommand implements Callable<Integer> {
   gRPC           %3$s:%d
   Use it here    kvasir cluster health
   Use an AWS SDK eval "$(kvasir machine env)"
-  Add a machine  kvasir start --join %s
+  Add a machine  KVASIR_JOIN=%s kvasir start%s
 
 """,
                         id,
@@ -172,7 +225,8 @@ public final class StartCommand implements Callable<Integer> {
                         settings.host(),
                         settings.port(Port.DYNAMODB),
                         settings.port(Port.GRPC),
-                        join.isEmpty() ? "TOKEN, with a token from: kvasir machine token" : join);
+                        join.isEmpty() ? "TOKEN" : join,
+                        join.isEmpty() ? ", with a token from: kvasir machine token" : "");
     }
 
     private static String firstToken(MachineDirectory directory) {

@@ -1,11 +1,13 @@
 package io.kvasir.control.service;
 
+import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.control.machine.ListedAdmissions;
 import io.kvasir.control.machine.Signer;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.state.Command;
@@ -19,7 +21,6 @@ import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
 import io.kvasir.proto.internal.v1.RefreshRequest;
-import io.kvasir.proto.internal.v1.StoredRegistry;
 import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.CreateJoinTokenResponse;
 import io.kvasir.proto.v1.ListMachinesRequest;
@@ -98,7 +99,7 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
     @Override
     public void revokeJoinTokens(
             RevokeJoinTokensRequest request, StreamObserver<MachineList> reply) {
-        respond(reply, now -> now.registry().changed(StoredRegistry.Builder::clearTokens));
+        respond(reply, now -> now.registry().revokingJoins());
     }
 
     @Override
@@ -151,10 +152,15 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         String signingRequest = request.getSigningRequest();
         Fleet after =
                 change(now -> {
-                    JoinTokens.require(now.registry(), request.getSecret(), time(now));
+                    boolean isListed = ListedAdmissions.appliesTo(now.registry(), request);
+                    if (!isListed) {
+                        JoinTokens.require(now.registry(), request.getSecret(), time(now));
+                    }
                     signer().requireHosts(List.of(request.getAddress().getHost()));
-                    return Admissions.admitting(
-                            now, request, signer().keyOf(signingRequest), time(now));
+                    ByteString key = signer().keyOf(signingRequest);
+                    return isListed
+                            ? ListedAdmissions.admitting(now, request, key, time(now))
+                            : Admissions.admitting(now, request, key, time(now));
                 });
         Machine machine = member(after, signingRequest);
         LOG.info(
@@ -258,6 +264,8 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
                 MachineList.newBuilder()
                         .addAllSharedNames(registry.members().getSharedNamesList())
                         .addAllAuthorities(registry.members().getAuthoritiesList())
+                        .addAllListedAddresses(registry.members().getListed().getAddressesList())
+                        .setAcceptsSecret(!registry.members().getListed().getSecret().isEmpty())
                         .setTokens(JoinTokens.valid(registry, bestTime(now)).size());
         for (Machine each : registry.machines()) {
             list.addMachines(

@@ -62,13 +62,27 @@ public record Registry(StoredRegistry stored) {
         return changed(next -> replace(next, machine));
     }
 
-    /// Returns the next version, in which the machine is removed. The join tokens and any authority
-    /// that does not sign yet are dropped too, because the machine may know their secrets.
+    /// Returns the next version, in which the machine is removed. The join tokens, the join secret
+    /// and any authority that does not sign yet are dropped too, because the machine may know their
+    /// secrets.
     public Registry revoking(Machine machine) {
         return changed(next -> {
             replace(next, machine.toBuilder().setState(State.REMOVED));
             keepOnlyAuthority(next, 0);
+            revokeSecret(next.getMembersBuilder());
         });
+    }
+
+    /// The next version, without join tokens and without a join secret.
+    public Registry revokingJoins() {
+        return changed(next -> revokeSecret(next.clearTokens().getMembersBuilder()));
+    }
+
+    /// Deletes the join secret from a list. Its addresses stay, so that commands can report that.
+    public static void revokeSecret(MemberList.Builder members) {
+        if (members.hasListed()) {
+            members.getListedBuilder().clearSecret();
+        }
     }
 
     /// The next version, in which the second authority has replaced the first.

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -57,6 +58,10 @@ public final class ServerProcess {
     private final Path directory;
     private final SettingsFile settings;
     private final BackgroundProcess process;
+
+    /// The ids under which it has returned after losing its directory, oldest first.
+    private final List<String> laterIds = new CopyOnWriteArrayList<>();
+
     private volatile Launch launch = Launch.PLAIN;
 
     /// Whether this object started the process and has not stopped or killed it since.
@@ -74,6 +79,20 @@ public final class ServerProcess {
 
     public String name() {
         return name;
+    }
+
+    /// Its id in the cluster. That is its name, unless it is a machine that has replaced itself.
+    public String id() {
+        return laterIds.isEmpty() ? name : laterIds.getLast();
+    }
+
+    public void addId(String id) {
+        laterIds.add(id);
+    }
+
+    /// Whether this is its name, or one of its present and former ids.
+    public boolean isKnownAs(String id) {
+        return name.equals(id) || laterIds.contains(id);
     }
 
     public Role role() {

@@ -97,6 +97,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The control plane stores named secrets for routers, such as the key of the archive.
     public static final Level CLUSTER_SECRETS = MOVING_MACHINES;
 
+    /// The member list holds a join secret, which the removal of a machine revokes.
+    public static final Level JOIN_SECRET = MOVING_MACHINES;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = MOVING_MACHINES;
 

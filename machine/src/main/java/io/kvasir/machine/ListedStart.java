@@ -1,0 +1,226 @@
+package io.kvasir.machine;
+
+import io.kvasir.control.machine.SharedConfiguration;
+import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.machine.ProbeRound.Step;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.JoinToken;
+import io.kvasir.proto.internal.v1.MachineAddress;
+import io.kvasir.proto.internal.v1.MachineProbeResponse;
+import io.kvasir.runtime.lifecycle.Closing;
+import io.kvasir.runtime.lifecycle.ProcessEnd;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The first start of a machine that shares its configuration with all others (decision 57).
+///
+/// Every machine has the same join secret and the same list of addresses, and they start in any
+/// order. An empty machine cannot tell by itself whether the cluster is new, or whether it has lost
+/// its disk. If it guessed "new", there would be two clusters. It therefore *probes* the listed
+/// addresses, which respond as empty or as members. It is in one of these states:
+///
+/// - *Looking for itself*: no entry of the list resolves to this machine yet.
+/// - *Probing*: it responds as empty, with a random incarnation, and probes the list in rounds.
+/// - *Joining*: a member has responded. It stops responding, and joins as if it had a token. If
+///   that fails, it probes again, with a new incarnation.
+/// - *Creating*: it is the first of the sorted list, and all were empty in two equal rounds.
+///
+/// Invariants:
+///
+/// - Only the first address creates a cluster, and only the process that this address leads to.
+/// - A machine keeps its incarnation only while it stays empty and attempts no join. Between two
+///   equal rounds, there was thus a moment at which no listed machine belonged to a cluster or was
+///   about to.
+/// - The directory is marked as joining, so a later start without the secret creates no cluster.
+/// - No failure of another machine or of a join ends the wait.
+///
+/// Example: the list is a, b and c. First b and c start, and wait for a. It finds all three empty,
+/// and creates the cluster, which b and c then join. Later a loses its disk while c is down. It
+/// finds b as a member, and tries to join. That fails for want of a quorum until c is back. Then
+/// the leader replaces the former a with the new one.
+public final class ListedStart {
+    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration REMINDER = Duration.ofMinutes(1);
+
+    private final MachineDirectory directory;
+    private final Map<String, String> flags;
+    private final SharedConfiguration shared;
+    private final Consumer<String> log;
+    private String logged = "";
+    private long loggedNanos;
+    private boolean hasFoundMember;
+
+    /// @param log receives the steps, and the reasons for waiting
+    public ListedStart(
+            MachineDirectory directory,
+            Map<String, String> flags,
+            SharedConfiguration shared,
+            Consumer<String> log) {
+        this.directory = directory;
+        this.flags = Map.copyOf(flags);
+        this.shared = shared;
+        this.log = log;
+    }
+
+    /// Returns once the directory is a member, which [RunningMachine#start] can then run.
+    ///
+    /// @throws InvalidArgumentException if the directory or a setting is rejected
+    public void run() throws IOException, InterruptedException {
+        try (var _ = directory.open()) {
+            if (directory.isMember()) {
+                return;
+            }
+            directory.write(MachineDirectory.JOINING, "");
+            MachineSettings settings = settings(Map.of("host", awaitOwnHost()));
+            FirstStart first = new FirstStart(directory, settings, InstantSource.system());
+            try (var _ = WaitingPorts.http(settings)) {
+                while (!directory.isMember()) {
+                    Optional<JoinToken> token = awaitCluster(settings);
+                    if (token.isPresent()) {
+                        attemptJoin(first, token.get());
+                    } else {
+                        log.accept("All listed machines are empty; creating the cluster");
+                        first.found(Optional.of(shared.stored()));
+                    }
+                }
+            }
+        }
+    }
+
+    private MachineSettings settings(Map<String, String> decided) throws IOException {
+        Map<String, String> all = new HashMap<>(flags);
+        all.putAll(decided);
+        return MachineSettings.resolve(directory, all, Optional.empty());
+    }
+
+    /// The names of containers and new virtual machines may resolve only after their start.
+    private String awaitOwnHost() throws IOException, InterruptedException {
+        String given = SharedConfiguration.normalized(flags.getOrDefault("host", ""));
+        String bind = flags.getOrDefault("bind", "");
+        // The ports and the other settings do not depend on the host, so any will do to check them.
+        String anyBind = HostAddress.isLoopback(given) ? given : "0.0.0.0";
+        MachineSettings provisional =
+                settings(Map.of("host", "localhost", "bind", bind.isEmpty() ? anyBind : bind));
+        List<String> candidates = candidates(given, provisional.port(Port.AGENT));
+        if (!given.isEmpty() && !bind.isEmpty()) {
+            return candidates.getFirst();
+        }
+        List<String> own = own(candidates);
+        if (own.isEmpty()) {
+            try (var _ = WaitingPorts.http(provisional)) {
+                while (own.isEmpty()) {
+                    pause(
+                            "none of "
+                                    + String.join(", ", candidates)
+                                    + " resolves to this machine; if one is forwarded here, pass it as --host, with --bind 0.0.0.0");
+                    own = own(candidates);
+                }
+            }
+        }
+        if (own.size() > 1) {
+            throw new InvalidArgumentException(
+                    "--machines lists this machine as "
+                            + String.join(" and ", own)
+                            + "; list it once, or choose one with --host");
+        }
+        return own.getFirst();
+    }
+
+    /// The listed hosts that may be this machine's.
+    private List<String> candidates(String given, int port) {
+        List<String> hosts =
+                shared.addresses().stream()
+                        .map(SharedConfiguration::parse)
+                        .filter(each -> each.getAgentPort() == port)
+                        .map(MachineAddress::getHost)
+                        .filter(host -> given.isEmpty() || host.equals(given))
+                        .toList();
+        if (hosts.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "--machines is %s; it must have this machine's %s--agent-port %d"
+                            .formatted(
+                                    String.join(",", shared.addresses()),
+                                    given.isEmpty() ? "" : "--host " + given + " with its ",
+                                    port));
+        }
+        return hosts;
+    }
+
+    private static List<String> own(List<String> hosts) throws IOException {
+        List<String> own = new ArrayList<>();
+        for (String host : hosts) {
+            if (HostAddress.resolvesToOwn(host)) {
+                own.add(host);
+            }
+        }
+        return own;
+    }
+
+    /// Responds as empty, and probes the list until there is something to do.
+    ///
+    /// @return the cluster to join; empty if this machine may create one
+    private Optional<JoinToken> awaitCluster(MachineSettings settings)
+            throws IOException, InterruptedException {
+        MachineProbeResponse self =
+                MachineProbeResponse.newBuilder()
+                        .addAllAddresses(shared.addresses())
+                        .setEmpty(
+                                MachineProbeResponse.Empty.newBuilder()
+                                        .setAddress(SharedConfiguration.entry(settings.address()))
+                                        .setIncarnation(new SecureRandom().nextLong()))
+                        .build();
+        try (Closing port = new Closing()) {
+            port.add(WaitingPorts.agent(settings, shared.secret(), self));
+            ProbeRound previous = new ProbeRound(List.of());
+            while (true) {
+                ProbeRound round = ProbeRound.run(shared);
+                switch (round.next(self)) {
+                    case Step.Join(JoinToken token) -> {
+                        return Optional.of(
+                                token.toBuilder().setSecret(shared.secret().password()).build());
+                    }
+                    case Step.Create() -> {
+                        if (round.equals(previous)) {
+                            return Optional.empty();
+                        }
+                    }
+                    case Step.Wait(String reason) -> pause(reason);
+                }
+                previous = round;
+            }
+        }
+    }
+
+    private void attemptJoin(FirstStart first, JoinToken token) throws InterruptedException {
+        if (!hasFoundMember) {
+            log.accept(token.getContacts(0).getAddress() + " is a member of a cluster; joining it");
+            hasFoundMember = true;
+        }
+        try {
+            first.run(Optional.of(token));
+        } catch (InvalidArgumentException e) {
+            pause(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            pause(
+                    "the join did not finish; run `kvasir cluster health` on a member: "
+                            + ProcessEnd.reason(e.getCause() == null ? e : e.getCause()));
+        }
+    }
+
+    private void pause(String reason) throws InterruptedException {
+        if (!reason.equals(logged) || System.nanoTime() - loggedNanos > REMINDER.toNanos()) {
+            log.accept("Waiting: " + reason);
+            logged = reason;
+            loggedNanos = System.nanoTime();
+        }
+        Thread.sleep(PAUSE);
+    }
+}
