@@ -190,6 +190,60 @@ recovery() {
   healthy 2
 }
 
+is_ready() { [ "$(status "https://10.0.0.$1:7480/readyz")" = "$2" ]; }
+
+take-over() {
+  found
+  grow
+  start_load
+  local survivor members command
+  survivor=$(id_of 1 2)
+  step "lose one machine, which needs no take-over"
+  power_off 3
+  [[ $(on 2 machine take-over --apply 2>&1) = *'nothing to take over'* ]]
+  # From here on, each acknowledged write has reached the survivor.
+  progress
+  is_ready 2 200
+
+  step "lose a second, and preview"
+  power_off 1
+  touch "$folder/stop"
+  await is_ready 2 503
+  members=$(cksum <"$folder/m2/members")
+  on 2 machine take-over | tee "$folder/preview"
+  grep -q "rebuilt on $survivor" "$folder/preview"
+  grep -q 'tables: .*Load' "$folder/preview"
+  [ "$(cksum <"$folder/m2/members")" = "$members" ]
+
+  step "interrupt the take-over, and repeat it"
+  KVASIR_DATA=$folder/m2 ip netns exec h2 "$kvasir" machine take-over --apply &
+  command=$!
+  await test -e "$folder/m2/take-over"
+  [[ $(on 2 machine take-over --apply 2>&1) = *'is running on this machine'* ]]
+  await compgen -G "$folder/m2/control-plane-*.old"
+  kill -9 "$command"
+  wait "$command" || true
+  on 2 machine take-over --apply --time-limit 240
+  on 2 item put Load id=recovered --timeout 10
+  await is_ready 2 200
+  # The first load may have failed during the outage.
+  wait "$load" || true
+  start_load
+  on 2 machine take-over --apply
+
+  step "turn a lost machine away, and join two new ones"
+  ip -n h1 link set eth0 up
+  [[ $(on 1 start 2>&1) = *'was removed'* ]]
+  rm -r "$folder/m3"
+  on 2 machine token >"$folder/token"
+  start 3 --join-file "$folder/token"
+  start 4 --join-file "$folder/token"
+  started 3 4
+  healthy 2
+  (($(on 2 machine list | grep -c voter) == 3))
+  stop_load
+}
+
 has_ballast() { (($(stat -c %s "$folder/m1/node/ballast") == 32 << 20)); }
 
 full-disk() {

@@ -123,8 +123,9 @@ public record MachineDirectory(Path path) {
                     path
                             + " belongs to "
                             + owner
-                            + ", who could not use root's files; run this with: sudo -u "
-                            + owner);
+                            + ", who could not use root's files; run this with: runuser -u "
+                            + owner
+                            + " --");
         }
         var mode = PosixFilePermissions.fromString("rwx------");
         if (!Files.getPosixFilePermissions(path).equals(mode)) {
@@ -244,7 +245,7 @@ public record MachineDirectory(Path path) {
                     path
                             + " is not the directory of a machine, or belongs to another user; set "
                             + VARIABLE
-                            + ", or use sudo");
+                            + ", or run this as root");
         }
         try {
             return MemberList.parseFrom(bytes(MEMBERS));

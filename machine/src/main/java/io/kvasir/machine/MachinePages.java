@@ -31,6 +31,7 @@ final class MachinePages {
             Supplier<Optional<String>> notReady,
             Page.Source pages) {}
 
+    private static final String STARTING = "the machine is starting or stopping";
     private static final Page OK = Page.text(200, "ok\n");
     private static final Page LOG_IN =
             new Page(
@@ -41,6 +42,7 @@ final class MachinePages {
 
     private final Map<Part, Served> parts = new ConcurrentSkipListMap<>();
     private final Predicate<String> authenticates;
+    private volatile Supplier<Optional<String>> cutOff = () -> Optional.of(STARTING);
 
     /// @param authenticates checks an `Authorization` header
     MachinePages(PrometheusMeterRegistry agent, Predicate<String> authenticates) {
@@ -74,13 +76,19 @@ final class MachinePages {
         };
     }
 
-    /// Ignores the control plane, because clients are served without one.
+    /// Makes `/readyz` depend on the other machines too. The machine's start does not.
+    void watch(Readiness readiness) {
+        cutOff = readiness::notReady;
+    }
+
+    /// The state of the local servers. It ignores the control plane, because clients are served
+    /// without one.
     Optional<String> notReady() {
         return Stream.of(Part.NODE, Part.ROUTER)
                 .flatMap(part ->
                         served(part)
                                 .map(each -> each.notReady().get())
-                                .orElse(Optional.of("the machine is starting or stopping"))
+                                .orElse(Optional.of(STARTING))
                                 .stream())
                 .findFirst();
     }
@@ -93,7 +101,11 @@ final class MachinePages {
         return switch (request.path()) {
             case "/healthz" -> Optional.of(OK);
             case "/readyz" ->
-                    Optional.of(notReady().map(why -> Page.text(503, why + "\n")).orElse(OK));
+                    Optional.of(
+                            notReady()
+                                    .or(cutOff)
+                                    .map(why -> Page.text(503, why + "\n"))
+                                    .orElse(OK));
             case "/metrics" -> guarded(request, () -> Page.text(200, metrics()));
             case "/readyz/replicas" ->
                     guarded(

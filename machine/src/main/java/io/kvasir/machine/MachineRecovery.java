@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The preparation of a stopped machine for a new, empty control plane, after most of the old one
 /// is lost.
@@ -69,6 +70,61 @@ public record MachineRecovery(
                     !stored.list().getAuthoritiesList().contains(next.list().getAuthorities(0)),
                     next.current().stream().map(Machine::getId).toList());
         }
+    }
+
+    /// Makes the machine the only voter, like [#run], and revokes the keys of the lost machines in
+    /// the same step. One that returns can therefore never reach the new control plane.
+    ///
+    /// The caller has checked that there is no leader. That is not repeated, because other
+    /// survivors cannot reach this machine meanwhile, and must not take it for lost.
+    static void takeOver(MachineDirectory directory, List<String> lost, Consumer<String> warnings)
+            throws IOException {
+        try (var _ = directory.open()) {
+            Survivors survivors = Survivors.find(directory);
+            survivors.requireSilent(lost);
+            if (survivors.recovered().isPresent()) {
+                throw new InvalidArgumentException(
+                        survivors.recovered().get()
+                                + " has taken over meanwhile; repeat the command to follow it");
+            }
+            Machine self = directory.self();
+            setAside(directory.controlPlane(self.getAppointment()));
+            Registry last = lastRegistry(directory, withTables(directory, warnings), warnings);
+            StoredRegistry.Builder seed = seed(survivors.known(), last, self).stored().toBuilder();
+            for (Machine.Builder each : seed.getMembersBuilder().getMachinesBuilderList()) {
+                // The old control plane may have admitted a machine that no survivor has heard of.
+                if (lost.contains(each.getId())
+                        || survivors.known().withKey(each.getKey()).isEmpty()) {
+                    each.setState(MachineStatus.State.REMOVED);
+                }
+            }
+            directory.write(MachineDirectory.SEED, seed.build().toByteArray());
+            directory.store(seed.getMembers());
+        }
+    }
+
+    /// Stores the member list of a recovery that was interrupted after it had written its registry.
+    /// With the old list, the machine would wait for the old control plane for ever.
+    static void finishInterrupted(MachineDirectory directory) throws IOException {
+        if (!directory.has(MachineDirectory.SEED)) {
+            return;
+        }
+        try (var _ = directory.open()) {
+            MemberList seeded =
+                    StoredRegistry.parseFrom(directory.bytes(MachineDirectory.SEED)).getMembers();
+            if (new Members(seeded).recoveries() > new Members(directory.members()).recoveries()) {
+                directory.store(seeded);
+            }
+        }
+    }
+
+    /// The router's map, and the directory of the former control plane if that has the tables.
+    public static List<Path> maps(MachineDirectory directory, Consumer<String> warnings)
+            throws IOException {
+        return Stream.concat(
+                        Stream.of(directory.file(MachineDirectory.MAP)),
+                        withTables(directory, warnings).stream())
+                .toList();
     }
 
     private static Members recovered(Members stored, String id, MemberTls tls) {

@@ -63,6 +63,11 @@ record Members(MemberList list) {
     }
 
     InvalidArgumentException conflictWith(Members other) {
+        if (other.current().isEmpty()) {
+            // A removed machine gets a list with only its own entry.
+            return new InvalidArgumentException(
+                    "this machine was removed from its cluster, which was recovered without it; see docs/DISASTER-RECOVERY.md#if-a-lost-machine-returns");
+        }
         String voter = other.controlPlanes().stream().map(Machine::getId).findFirst().orElse("ID");
         return new InvalidArgumentException(
                 "other members run a recovered control plane; run `kvasir machine recover --follow "

@@ -218,6 +218,7 @@ public final class RunningMachine implements AutoCloseable {
                                 parsed("router", settings.router(id), RouterConfig::from),
                                 host(Part.ROUTER)));
         router = Optional.of(started);
+        pages.watch(parts.add(new Readiness(id, started.core())));
         if (isSeeding && new Members(directory.members()).recoveries() == 0) {
             started.createFirstAdmin();
         }

@@ -87,7 +87,7 @@ public final class HealthCommand implements Callable<Integer> {
     }
 
     /// Whether a failover can explain the failure.
-    static boolean isTransient(KvasirException e) {
+    public static boolean isTransient(KvasirException e) {
         return e.isOutcomeUnknown()
                 || e.code() == ErrorCode.UNAVAILABLE
                 || e.code() == ErrorCode.DEADLINE_EXCEEDED;

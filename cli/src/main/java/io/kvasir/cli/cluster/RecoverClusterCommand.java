@@ -10,6 +10,7 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.table.KeyArgument;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.control.recovery.ClusterRecovery;
 import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = {
             "Rebuild control planes whose disks are lost, from the nodes and a map.",
-            "Under `kvasir start`, delete nothing, and first run `kvasir machine recover` on a survivor.",
+            "Under `kvasir start`, delete nothing, and run `kvasir machine take-over` on a survivor instead.",
             "With separate servers, first start all control planes with empty data directories. See docs/DISASTER-RECOVERY.md."
         },
         mixinStandardHelpOptions = true)
@@ -117,7 +118,10 @@ public final class RecoverClusterCommand implements Callable<Integer> {
         result.getNotesList().forEach(note -> out.println("note: " + note));
         result.getRisksList().forEach(risk -> out.println("risk: " + risk));
         if (result.getRecovered()) {
-            out.println("next: kvasir cluster health --wait 120");
+            out.println(
+                    result.getRisksList().stream().anyMatch(ClusterRecovery::concernsQuorum)
+                            ? "next: kvasir partition recover --all"
+                            : "next: kvasir cluster health --wait 120");
         } else {
             out.println(
                     "nothing was changed; "

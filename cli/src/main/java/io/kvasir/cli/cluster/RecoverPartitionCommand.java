@@ -72,15 +72,13 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
             if (output.isJson()) {
                 screen.out().println(MessageJson.of(plan));
             } else {
-                lost.forEach(this::print);
+                lost.forEach(each -> print(each, screen.out()));
             }
             if (lost.isEmpty()) {
                 screen.err().println("no partition has lost its quorum");
                 return 0;
             }
-            boolean empties =
-                    lost.stream()
-                            .anyMatch(each -> each.getSurvivor().isEmpty() || each.getPartial());
+            boolean empties = lost.stream().anyMatch(RecoverPartitionCommand::empties);
             if (!accepted || (empties && !allowEmpty)) {
                 screen.err()
                         .println(
@@ -98,6 +96,11 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
         }
         screen.err().println("replaced under new IDs; next: kvasir cluster health");
         return 0;
+    }
+
+    /// Whether some of a partition's keys would continue without their items.
+    public static boolean empties(PartitionRecovery lost) {
+        return lost.getSurvivor().isEmpty() || lost.getPartial();
     }
 
     private RecoverPartitionsResponse plan(KvasirClient client, List<Long> ids)
@@ -131,8 +134,7 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
                 + ", pass --accept-data-loss";
     }
 
-    private void print(Salvage salvage) {
-        PrintStream out = screen.out();
+    private static void print(Salvage salvage, PrintStream out) {
         out.println(
                 salvage.getStoreLost()
                         ? "  it is damaged: ALL items are lost, except those in its log"
@@ -158,8 +160,8 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
         }
     }
 
-    private void print(PartitionRecovery lost) {
-        PrintStream out = screen.out();
+    /// Describes what the recovery of a partition may lose.
+    public static void print(PartitionRecovery lost, PrintStream out) {
         out.println(
                 "p"
                         + lost.getPartition()
@@ -176,7 +178,7 @@ public final class RecoverPartitionCommand implements Callable<Integer> {
         }
         out.println("  best replica: " + lost.getSurvivor());
         if (lost.hasSalvage()) {
-            print(lost.getSalvage());
+            print(lost.getSalvage(), out);
         }
         out.println(
                 "  may be lost: writes"

@@ -8,6 +8,7 @@ import io.kvasir.proto.v1.Table;
 import io.kvasir.routing.map.MapFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// The reader of the maps that `cluster recover --map` names.
-final class SurvivingMaps {
+public final class SurvivingMaps {
     private SurvivingMaps() {}
 
     /// @param path a control plane's data directory or snapshot, or a router's map-cache file
@@ -33,6 +34,24 @@ final class SurvivingMaps {
                         "--map '"
                                 + path
                                 + "' is missing, corrupt or not a map-cache file or an old control plane's data directory"));
+    }
+
+    /// Merges those of the maps that can be read, and warns of the others.
+    public static MapUpdate readable(List<Path> paths, Consumer<String> warnings)
+            throws IOException {
+        List<MapUpdate> maps = new ArrayList<>();
+        for (Path path : paths) {
+            try {
+                maps.add(read(path, warnings));
+            } catch (InvalidArgumentException unusable) {
+                warnings.accept(path + " is missing or corrupt");
+            }
+        }
+        if (maps.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "this machine has no map of the tables; see docs/DISASTER-RECOVERY.md#step-by-step");
+        }
+        return merge(maps);
     }
 
     /// Returns the newest map, plus the tables that only older maps have, because an earlier

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
             RevokeTokensCommand.class,
             RotateAuthorityCommand.class,
             SecretCommand.class,
+            TakeOverCommand.class,
             TokenCommand.class,
         },
         mixinStandardHelpOptions = true,

@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = {
             "After the permanent loss of most control planes, prepare this stopped machine for an empty one.",
+            "This is one step of a recovery; `kvasir machine take-over` does them all.",
             "Run it on one survivor, preferably a former voter, and start that. Then run it with --follow on each other. See docs/DISASTER-RECOVERY.md."
         },
         mixinStandardHelpOptions = true)

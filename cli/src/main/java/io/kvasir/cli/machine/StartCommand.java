@@ -15,6 +15,7 @@ import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.machine.RunningMachine;
+import io.kvasir.machine.TakeOverRestart;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
@@ -130,12 +131,23 @@ public final class StartCommand implements Callable<Integer> {
             // An empty host would restore the detected one, instead of that from the list.
             flags.remove("host", "");
         }
-        RunningMachine machine = RunningMachine.start(directory, flags, join);
-        try (var _ = new ShutdownHook(machine::requestStop);
-                machine) {
+        boolean isFounder = isNew && join.isEmpty() && !isListed;
+        TakeOverRestart.prepare(directory);
+        while (serve(RunningMachine.start(directory, flags, join), directory, isFounder)) {
+            isFounder = false;
+            TakeOverRestart.prepare(directory);
+        }
+        return 0;
+    }
 
+    /// @return whether the machine has stopped only for a take-over, and must start again
+    private boolean serve(RunningMachine machine, MachineDirectory directory, boolean isFounder)
+            throws InterruptedException {
+        try (var _ = new ShutdownHook(machine::requestStop);
+                machine;
+                var takeOver = new TakeOverRestart(directory, machine::requestStop)) {
             if (machine.awaitReady()) {
-                greet(machine.id(), directory, isNew && join.isEmpty() && !isListed);
+                greet(machine.id(), directory, isFounder);
                 checkShared(directory);
             }
             if (machine.awaitEnd()) {
@@ -145,8 +157,8 @@ public final class StartCommand implements Callable<Integer> {
                                         + " was removed from the cluster; erase "
                                         + directory.path());
             }
+            return takeOver.isDue();
         }
-        return 0;
     }
 
     /// A member needs no join secret, so a wrong one does not keep it from starting.

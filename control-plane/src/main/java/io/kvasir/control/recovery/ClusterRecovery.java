@@ -44,6 +44,15 @@ public record ClusterRecovery(
     /// Leaves room in a log entry for one more table of any size.
     private static final int PART_BYTES = 128 << 10;
 
+    static final String UNREPORTED = " have not reported; ";
+    static final String PARTITION_RECOVERY = "`kvasir partition recover` afterwards";
+
+    /// Whether a risk of the findings is only that nodes are missing, or that partitions have no
+    /// quorum. Any other risk concerns the tables.
+    public static boolean concernsQuorum(String risk) {
+        return risk.contains(UNREPORTED) || risk.endsWith(PARTITION_RECOVERY);
+    }
+
     /// The commands that carry out the plan, in order.
     public List<Command> commands() {
         List<Command> commands = new ArrayList<>(List.of(new Command.BeginRecovery()));
@@ -171,7 +180,8 @@ public record ClusterRecovery(
             findings.addRisks(
                     "nodes "
                             + missing
-                            + " have not reported; start them, or make sure that they are stopped");
+                            + UNREPORTED
+                            + "start them, or make sure that they are stopped");
         }
         return nodes.values();
     }

@@ -135,7 +135,8 @@ final class RecoveredPartitions {
                     best.partition()
                             + " has no leader, and may hold tables that the map lacks; start the nodes of "
                             + best.members()
-                            + ", or run `kvasir partition recover` afterwards");
+                            + ", or run "
+                            + ClusterRecovery.PARTITION_RECOVERY);
         }
         add(best, free, best.members());
     }
@@ -154,7 +155,8 @@ final class RecoveredPartitions {
             if (free != null && !isOlderThan(map, each)) {
                 findings.addRisks(
                         each.partition()
-                                + " has only damaged replicas; start any missing nodes, or salvage it with `kvasir partition recover` afterwards");
+                                + " has only damaged replicas; start any missing nodes, or salvage it with "
+                                + ClusterRecovery.PARTITION_RECOVERY);
                 add(
                         each,
                         free,
@@ -239,7 +241,8 @@ final class RecoveredPartitions {
         findings.addRisks(
                 "no running node holds the keys "
                         + gap
-                        + "; start the missing nodes, or give these keys up with `kvasir partition recover` afterwards");
+                        + "; start the missing nodes, or give these keys up with "
+                        + ClusterRecovery.PARTITION_RECOVERY);
         for (var wire : map.getPartitionsList()) {
             Partition old = ClusterCodec.fromWire(wire);
             KeyRange part = old.range().intersection(gap);

@@ -4,15 +4,17 @@ import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.routing.node.NodeConnection;
 import io.kvasir.routing.rpc.CallResult;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,23 @@ public final class NodePings {
 
     /// Sends the pings that are due, and adds the results of earlier ones to a self-check.
     public synchronized void check(SelfCheck.Builder check) {
-        Map<NodeConnection, Target> current = new HashMap<>();
+        send();
+        targets.values().stream()
+                .filter(Target::isUnreachable)
+                .forEach(each -> check.addUnreachableNodes(each.connection.node().id().value()));
+    }
+
+    /// The nodes that have responded to a ping, and have not become unreachable since.
+    public synchronized Set<NodeId> responding() {
+        return targets.values().stream()
+                .filter(Target::isResponding)
+                .map(each -> each.connection.node().id())
+                .collect(Collectors.toSet());
+    }
+
+    /// Sends the pings that are due.
+    public synchronized void send() {
+        Map<NodeConnection, Target> current = new LinkedHashMap<>();
         for (NodeConnection connection : connections.get()) {
             Target target = targets.getOrDefault(connection, new Target(connection));
             current.put(connection, target);
@@ -51,9 +69,6 @@ public final class NodePings {
                                         Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                                 .thenAccept(target::record);
             }
-            if (target.isUnreachable()) {
-                check.addUnreachableNodes(connection.node().id().value());
-            }
         }
         targets = current;
     }
@@ -61,6 +76,7 @@ public final class NodePings {
     private static final class Target {
         private final NodeConnection connection;
         private boolean isPending;
+        private boolean hasResponded;
         private int reportsUntilPing;
         private long failures;
 
@@ -80,12 +96,17 @@ public final class NodePings {
             return failures >= FAILURES_MIN;
         }
 
+        synchronized boolean isResponding() {
+            return hasResponded && !isUnreachable();
+        }
+
         synchronized void record(CallResult<?> result) {
             Status status =
                     result instanceof CallResult.Failed<?> failed
                             ? failed.status().getStatus()
                             : Status.OK;
             failures = NO_RESPONSE.contains(status.getCode()) ? failures + 1 : 0;
+            hasResponded |= failures == 0;
             reportsUntilPing = failures == 0 ? REPORTS_PER_PING : 1;
             isPending = false;
             if (failures == FAILURES_MIN) {

@@ -1,0 +1,163 @@
+package io.kvasir.cli.machine;
+
+import io.grpc.Deadline;
+import io.kvasir.cli.cluster.SurvivingMaps;
+import io.kvasir.cli.machine.TakeOverPlan.Fate;
+import io.kvasir.cli.option.Confirmation;
+import io.kvasir.cli.option.WaitLimit;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.machine.MachineDirectory;
+import io.kvasir.machine.MachineRecovery;
+import io.kvasir.machine.Survivors;
+import io.kvasir.machine.TakeOverFile;
+import io.kvasir.model.error.InvalidArgumentException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The `machine take-over` command, which previews and runs a whole recovery on a survivor.
+@Command(
+        name = "take-over",
+        description = {
+            "After most machines are lost for good, continue the cluster on the survivors.",
+            "Without --apply, this only shows what would be kept and lost. Run it on a survivor, running or stopped. See docs/DISASTER-RECOVERY.md."
+        },
+        mixinStandardHelpOptions = true)
+public final class TakeOverCommand implements Callable<Integer> {
+    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
+
+    private final Screen screen;
+
+    @Mixin private Confirmation confirmation;
+
+    @Option(names = "--apply", description = "Recover. If that is interrupted, repeat it.")
+    private boolean apply;
+
+    @Option(
+            names = "--allow-empty",
+            description = "Also give up the keys of which no replica survives.")
+    private boolean allowEmpty;
+
+    @Option(
+            names = "--force",
+            description = "Accept the risks to tables at which an earlier attempt has stopped.")
+    private boolean force;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "ID",
+            description = "A survivor that has been lost since an unfinished attempt.")
+    private List<String> alsoLost = new ArrayList<>();
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "SECONDS",
+            defaultValue = "86400",
+            description = "Stop after this long, with exit status 4 (default: 86400, one day).")
+    private int seconds;
+
+    public TakeOverCommand(Screen screen) {
+        this.screen = screen.escapingControls();
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (seconds < 1) {
+            throw new InvalidArgumentException(
+                    "--time-limit is " + seconds + "; it must be at least 1");
+        }
+        // gRPC would log a stack trace for each lost machine whose name no longer resolves.
+        GRPC_LOG.setLevel(Level.OFF);
+        MachineDirectory directory = MachineDirectory.usual(System.getenv());
+        // Fails unless this is a member's directory, before a file is created in it.
+        var _ = directory.self();
+        if (!apply) {
+            preview(plan(directory, TakeOverFile.unfinished(directory)));
+            return 0;
+        }
+        try (TakeOverFile file = TakeOverFile.lock(directory)) {
+            return apply(directory, file);
+        } catch (TimeoutException e) {
+            screen.err()
+                    .println(
+                            "error: the take-over did not finish within --time-limit; repeat the command");
+            return WaitLimit.STATUS_UNKNOWN;
+        }
+    }
+
+    private TakeOverPlan plan(MachineDirectory directory, Optional<TakeOverFile.Request> unfinished)
+            throws IOException {
+        return TakeOverPlan.of(
+                directory,
+                Survivors.find(directory),
+                unfinished,
+                alsoLost,
+                SurvivingMaps.readable(
+                        MachineRecovery.maps(directory, screen::warn), screen::warn));
+    }
+
+    private void preview(TakeOverPlan plan) {
+        if (!plan.isNeeded()) {
+            screen.out().println(needless(plan));
+            return;
+        }
+        plan.print(screen.out());
+        screen.out()
+                .printf(
+"""
+nothing was changed. Starting a lost machine that still has its disk loses less.
+If they are gone for good, make sure that they are off, and run%s:
+  kvasir machine take-over --apply%s
+""",
+                        plan.successor().isPresent() && plan.survivors().size() > 1
+                                ? " on every survivor"
+                                : "",
+                        plan.partitions(Fate.EMPTIED).isEmpty() ? "" : " --allow-empty");
+    }
+
+    private static String needless(TakeOverPlan plan) {
+        return plan.lost().isEmpty()
+                ? "there is nothing to take over: all members respond; see `kvasir cluster health`"
+                : "there is nothing to take over: the members that run have a quorum with this one, without "
+                        + String.join(", ", plan.lost())
+                        + "; start this machine if it is stopped, and see `kvasir cluster health`";
+    }
+
+    private int apply(MachineDirectory directory, TakeOverFile file)
+            throws IOException, InterruptedException, TimeoutException {
+        TakeOverPlan plan = plan(directory, file.read());
+        if (!plan.isNeeded()) {
+            file.clear();
+            screen.err().println(needless(plan));
+            // A sole member is what a finished take-over leaves, so repeating that succeeds.
+            return plan.members().size() == 1 ? 0 : 1;
+        }
+        plan.print(screen.out());
+        if (!allowEmpty && !plan.partitions(Fate.EMPTIED).isEmpty()) {
+            screen.err().println("nothing was changed. " + TakeOver.ALLOW_EMPTY);
+            return 1;
+        }
+        if (!confirmation.isGiven(screen, "Are the lost machines off, and gone for good?")) {
+            return 1;
+        }
+        Deadline end = Deadline.after(seconds, TimeUnit.SECONDS);
+        new TakeOver(screen, directory, plan, end, allowEmpty, force).run(file);
+        screen.out()
+                .print(
+"""
+the cluster serves again, but lacks copies until new machines have joined
+next: kvasir machine token
+Then update the clients, check the tables and rotate secrets: docs/DISASTER-RECOVERY.md#machines-of-kvasir-start
+""");
+        return 0;
+    }
+}

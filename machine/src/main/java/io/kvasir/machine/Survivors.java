@@ -1,0 +1,149 @@
+package io.kvasir.machine;
+
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.runtime.tls.MemberTls;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// A roll call of a machine's peers, for a take-over. It changes no file, and needs neither a
+/// control plane nor a running machine.
+public final class Survivors {
+    private final Machine self;
+
+    /// The newest member list of this machine's control plane.
+    private final Members known;
+
+    /// The lists of the peers that have responded, by id.
+    private final Map<String, Members> responses;
+
+    Survivors(Machine self, Members known, Map<String, Members> responses) {
+        this.self = self;
+        this.known = known;
+        this.responses = responses;
+    }
+
+    /// @throws InvalidArgumentException if this machine was removed
+    public static Survivors find(MachineDirectory directory) throws IOException {
+        Machine self = directory.self();
+        try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
+            MemberTls tls = new MemberTls(material);
+            Survivors first = ask(self, new Members(directory.members()), tls);
+            Members newest =
+                    first.known.updatedFrom(
+                            first.responses.values().stream()
+                                    .sorted(Comparator.comparingLong(Members::version))
+                                    .toList());
+            Survivors found = newest.equals(first.known) ? first : ask(self, newest, tls);
+            if (newest.withKey(self.getKey()).isEmpty()
+                    || found.responses.values().stream()
+                            .filter(newest::isContestedBy)
+                            .anyMatch(each -> each.withKey(self.getKey()).isEmpty())) {
+                throw new InvalidArgumentException(
+                        self.getId() + " was removed from its cluster, which runs without it");
+            }
+            return found;
+        }
+    }
+
+    private static Survivors ask(Machine self, Members known, MemberTls tls) {
+        tls.admit(known.keys());
+        Map<String, CompletableFuture<Optional<Members>>> calls = new LinkedHashMap<>();
+        for (Machine each : known.current()) {
+            if (!each.getId().equals(self.getId())) {
+                calls.put(
+                        each.getId(),
+                        CompletableFuture.supplyAsync(
+                                () -> Members.ask(each, tls), Thread::startVirtualThread));
+            }
+        }
+        Map<String, Members> responses = new LinkedHashMap<>();
+        calls.forEach((id, call) -> call.join().ifPresent(list -> responses.put(id, list)));
+        return new Survivors(self, known, responses);
+    }
+
+    Members known() {
+        return known;
+    }
+
+    /// The number that identifies this machine's control plane, and that each recovery changes.
+    public long recovery() {
+        return known.list().getRecovery();
+    }
+
+    public List<Machine> members() {
+        return known.current();
+    }
+
+    public List<String> silent() {
+        return members().stream()
+                .map(Machine::getId)
+                .filter(id -> !id.equals(self.getId()) && !responses.containsKey(id))
+                .toList();
+    }
+
+    /// @throws InvalidArgumentException if one of these machines has responded
+    public void requireSilent(Collection<String> lost) {
+        List<String> back = lost.stream().filter(responses::containsKey).toList();
+        if (!back.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "the take-over is canceled, because there is a response from "
+                            + String.join(", ", back)
+                            + "; see `kvasir cluster health`");
+        }
+    }
+
+    /// A peer that has a recovered control plane, which this machine does not follow yet.
+    public Optional<String> recovered() {
+        return responses.keySet().stream()
+                .filter(id -> known.isContestedBy(responses.getOrDefault(id, known)))
+                .findFirst();
+    }
+
+    /// The peers that still have the control plane from before this machine's recovery.
+    public List<String> behind() {
+        return responses.keySet().stream()
+                .filter(id -> !known.isRelatedTo(responses.getOrDefault(id, known)))
+                .toList();
+    }
+
+    /// The members whose keys the [#recovered] control plane has revoked.
+    public List<String> revoked() {
+        Members list = recovered().map(responses::get).orElse(known);
+        return members().stream()
+                .filter(each -> list.withKey(each.getKey()).isEmpty())
+                .map(Machine::getId)
+                .toList();
+    }
+
+    /// Whether the control plane cannot get a quorum without these machines, and has no leader.
+    public boolean isControlPlaneLost(MachineDirectory directory, Collection<String> lost)
+            throws IOException {
+        List<Machine> appointed = known.controlPlanes();
+        if (2 * appointed.stream().filter(each -> lost.contains(each.getId())).count()
+                < appointed.size()) {
+            return false;
+        }
+        try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
+            MemberTls tls = new MemberTls(material);
+            tls.admit(known.keys());
+            return !known.hasLeader(tls);
+        }
+    }
+
+    /// The survivor that is to run the new control plane. All survivors choose the same, so two
+    /// operators cannot create two. One that ran a control plane has the authority's key.
+    public Machine successor(Collection<String> lost) {
+        return members().stream()
+                .filter(each -> !lost.contains(each.getId()))
+                .min(Comparator.comparing(each -> each.getAppointment() == 0))
+                .orElseThrow();
+    }
+}
