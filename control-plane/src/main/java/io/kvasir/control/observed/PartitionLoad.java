@@ -28,8 +28,8 @@ public record PartitionLoad(ReplicaLoad leader, ReplicaLoad busiestFollower, dou
         return leader.readUnits() >= Math.max(writeUnits(), busiestFollower.readUnits() / 4);
     }
 
-    /// The reads that would move with the leadership: a former leader still serves a follower's
-    /// share.
+    /// The read load that a transfer of the leadership would take off the leader. That is not all
+    /// of its reads, because afterwards it serves as many as a follower does.
     public double leadershipReadUnits() {
         return Math.max(0, leader.readUnits() - busiestFollower.readUnits());
     }

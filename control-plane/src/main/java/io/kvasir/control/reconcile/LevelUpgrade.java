@@ -26,7 +26,8 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
         waitsFor = List.copyOf(waitsFor);
     }
 
-    /// The upgrade that happens by itself: none while the level is held.
+    /// The upgrade that the cluster performs without an operator. While a control plane holds the
+    /// level, there is none, and the result says that it waits for the operator.
     public static LevelUpgrade of(ClusterSnapshot snapshot) {
         LevelUpgrade possible = ignoringHold(snapshot);
         if (snapshot.levelHolders().isEmpty()) {

@@ -40,7 +40,9 @@ record MaintenanceCalls(
             snapshot.state().requireLevel(Level.MAINTENANCE, "maintenance commands");
             Optional<StopDanger> danger = StopDanger.of(snapshot, node);
             if (danger.isPresent() && snapshot.maintenanceEnd(node).isEmpty()) {
-                // A new leader knows little until the nodes have reported.
+                // A new leader may see a danger only because some nodes have not reported to it
+                // yet, so
+                // its rejection is one that callers retry.
                 boolean isNew =
                         snapshot.observed().isRecent(snapshot.nowNanos(), snapshot.silenceMax());
                 throw new RequestFailedException(

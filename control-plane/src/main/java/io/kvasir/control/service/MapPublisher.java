@@ -232,7 +232,9 @@ public final class MapPublisher implements AutoCloseable {
             end(gate.notLeading("this control plane is no longer the leader"));
             return;
         }
-        // A stream names the voters only in its headers, so a change needs a new stream.
+        // A watcher learns the voters' addresses only from the headers of its stream. When they
+        // change,
+        // end the streams, so that the watchers reconnect and get the new ones.
         String voters = gate.voterAddresses();
         if (watchers.stream().anyMatch(watcher -> !watcher.voters.equals(voters))) {
             end(gate.notLeading("the control planes have changed"));

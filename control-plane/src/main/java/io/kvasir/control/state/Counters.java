@@ -10,7 +10,8 @@ import io.kvasir.model.error.RequestFailedException;
 public record Counters(int keyspaces, long partitions) {
     static final Counters NONE = new Counters(0, 0);
 
-    /// The largest unsigned value: all ids except 0 are allocated.
+    /// The value of `keyspaces` once every id except 0 is allocated. The counter is unsigned, so -1
+    /// is its largest value.
     private static final int LAST_KEYSPACE = -1;
 
     /// Allocates a keyspace.

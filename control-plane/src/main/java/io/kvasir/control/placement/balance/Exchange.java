@@ -26,7 +26,8 @@ record Exchange<N>(N to, PartitionView given, @Nullable PartitionView returned, 
         return Math.max(mean * SURPLUS, mean + SURPLUS_MIN);
     }
 
-    /// The gain from moving this load across this gap; 0 if the move is not worthwhile.
+    /// The gain from moving the load `moved` between two nodes whose loads differ by `gap`. It is 0
+    /// if that load is too small to matter, or so large that the move might soon be reversed.
     static double gain(double moved, double gap) {
         return moved >= MOVED_MIN && moved <= gap * GAP_SHARE_MAX ? moved * (gap - moved) : 0;
     }

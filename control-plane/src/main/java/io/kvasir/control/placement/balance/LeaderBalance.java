@@ -146,7 +146,9 @@ public final class LeaderBalance {
     /// A possible leader transfer.
     private record Step(PartitionEntry entry, NodeId from, NodeId to) {}
 
-    /// The shortest chain to a node with two fewer leaders, last step first; empty if none.
+    /// Searches for the shortest chain of leadership transfers from this node to one that leads at
+    /// least two partitions fewer. Returns its steps in reverse order, or none if it finds no
+    /// chain.
     private List<Step> shortestPath(NodeId from) {
         int fewEnough = counts.of(from) - 2;
         Map<NodeId, Step> reachedBy = new HashMap<>();

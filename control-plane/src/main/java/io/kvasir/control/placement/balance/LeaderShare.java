@@ -2,11 +2,12 @@ package io.kvasir.control.placement.balance;
 
 /// The acceptable range of leaders per node. Within it, counts alone cause no transfer.
 record LeaderShare(double least, double most) {
-    /// The upper bound as a factor of the mean; at least the mean rounded up.
+    /// A node may lead this many times the mean number of partitions, and always the mean rounded
+    /// up.
     private static final double MOST = 1.1;
 
-    /// The lower bound as a factor of the mean, low to allow for nodes that lead busy partitions;
-    /// at most the mean rounded down.
+    /// A node may lead as little as this fraction of the mean, and always the mean rounded down.
+    /// The fraction is low, because a node that leads busy partitions should lead fewer of them.
     private static final double LEAST = 0.5;
 
     static LeaderShare of(double mean) {

@@ -63,8 +63,9 @@ public record ClusterSnapshot(
                 .filter(node -> health(node) != NodeHealth.DEAD);
     }
 
-    /// The wanted leader, once it has replayed its log: until then it would serve nothing. The
-    /// current leader cannot tell, because it knows only which entries its followers have stored.
+    /// The node that should lead the partition, unless it is still replaying its log and so could
+    /// not serve yet. The control plane must check this, because the current leader knows only
+    /// which entries a follower has stored, and not which it has applied.
     public Optional<NodeId> readyLeader(PartitionEntry entry) {
         return wantedLeader(entry)
                 .filter(node ->

@@ -90,8 +90,9 @@ public record ElasticLimits(
         return load.readUnits() / splitReadUnits + load.writeUnits() / splitWriteUnits;
     }
 
-    /// The load on each replica, regardless of which leads: all apply every write, and they share
-    /// the reads.
+    /// The load that a partition puts on each of its replicas, as a fraction of the split
+    /// thresholds. Every replica applies all writes, and is assumed to serve an equal share of the
+    /// reads, so the result does not depend on which one leads.
     public double replicaHeat(PartitionView seen) {
         PartitionLoad load = seen.load();
         int replicas = Math.max(1, seen.entry().replicas().size());
