@@ -195,6 +195,7 @@ public record MachineRecovery(
                         .setRecovery(new SecureRandom().nextLong())
                         .setMachinesMade(newest.getMachinesMade() + IDS_SKIPPED)
                         .clearAuthorities();
+        Registry.revokeSecret(members);
         for (Machine.Builder each : members.getMachinesBuilderList()) {
             each.clearRetiring().clearAppointment();
             if (each.getId().equals(self.getId())) {

@@ -150,7 +150,7 @@ record TakeOverPlan(
         if (!lost.isEmpty()) {
             out.println("  machines, whose keys are revoked: " + named(lost));
         }
-        out.println("  all join tokens");
+        out.println("  all join tokens, and any join secret");
         print(out, Fate.REPLACED, "writes that no survivor received, in %s");
         printTables(out, Fate.REPLACED);
         print(out, Fate.EMPTIED, "ALL items of %s without a surviving replica");
