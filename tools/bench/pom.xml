@@ -14,6 +14,7 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-cli</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-launcher</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-machine</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-engines</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-certificates</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency>

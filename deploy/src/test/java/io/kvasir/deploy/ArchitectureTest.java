@@ -154,7 +154,17 @@ class ArchitectureTest {
                 PROTO,
                 MODEL),
         MIGRATE(ARCHIVE, CLI, CLIENT, ROUTING, MODEL),
-        BENCH(ARCHIVE, CERTIFICATES, CLI, LAUNCHER, MACHINE, CLIENT, RUNTIME, PROTO, MODEL);
+        BENCH(
+                ARCHIVE,
+                CERTIFICATES,
+                CLI,
+                LAUNCHER,
+                MACHINE,
+                ENGINES,
+                CLIENT,
+                RUNTIME,
+                PROTO,
+                MODEL);
 
         @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
         private final List<Module> uses;

@@ -1,8 +1,8 @@
 package io.kvasir.chaos.demo;
 
-import io.kvasir.client.BatchWrite;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Scan;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
@@ -11,10 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /// A skewed data set in which half of the items fall into a tenth of the item collections. Items
 /// derive from their numbers, so the expected contents are known.
@@ -25,8 +21,6 @@ final class SkewedLoad {
     private static final long ITEMS_WANTED = 25_000;
     private static final int ITEM_BYTES_MIN = 2 << 10;
     private static final int ITEM_BYTES_MAX = 32 << 10;
-    private static final int BATCH = 25;
-    private static final int CONCURRENCY = 6;
     private static final int COLLECTIONS = 500;
     private static final int SCAN_SEGMENTS = 4;
     private static final int DIFFERENCES_MAX = 10;
@@ -47,38 +41,8 @@ final class SkewedLoad {
         return new SkewedLoad(client, bytes);
     }
 
-    void run() throws InterruptedException, ExecutionException {
-        List<Future<?>> writers = new ArrayList<>();
-        try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int writer = 0; writer < CONCURRENCY; writer++) {
-                int first = writer;
-                writers.add(pool.submit(() -> write(first)));
-            }
-        }
-        for (Future<?> writer : writers) {
-            writer.get();
-        }
-    }
-
-    private void write(int writer) {
-        for (long from = (long) writer * BATCH; from < items; from += (long) CONCURRENCY * BATCH) {
-            List<BatchWrite.Write> batch = new ArrayList<>();
-            for (long number = from; number < Math.min(from + BATCH, items); number++) {
-                batch.add(new BatchWrite.Put(TABLE, item(number)));
-            }
-            while (!batch.isEmpty()) {
-                batch = left(batch);
-            }
-        }
-    }
-
-    /// Writes the batch and returns the puts to retry, which are idempotent.
-    private List<BatchWrite.Write> left(List<BatchWrite.Write> batch) {
-        List<BatchWrite.Write> left = new ArrayList<>();
-        for (var each : client.batchWrite(BatchWrite.of(batch)).unprocessed()) {
-            left.add(each.write());
-        }
-        return left;
+    void run() throws InterruptedException {
+        new ItemBatches(client, TABLE, this::item).put(items);
     }
 
     private Item item(long number) {

@@ -1,35 +1,25 @@
 package io.kvasir.chaos.workload;
 
 import io.kvasir.chaos.tls.Switchable;
-import io.kvasir.client.BatchWrite;
-import io.kvasir.client.BatchWriteResult;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.Scan;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.model.item.Item;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
 /// A client that loads a data set before the first fault, reads items from it during the run, and
 /// reads all of it at the end.
 final class DataSetClient implements ClientStep {
     private static final String CHECKER = "data-set";
-    private static final int BATCH_ITEMS = 25;
-    private static final int WRITERS = 8;
     private static final int PAGE_ITEMS = 2_000;
-    static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
 
     private final String table;
     private final DataSet data;
@@ -51,30 +41,10 @@ final class DataSetClient implements ClientStep {
         recorder.compared(CHECKER, 0, List.of());
     }
 
-    /// @throws IllegalStateException if an item cannot be written
+    /// Fails if an item cannot be written at the first attempt.
     void load() throws InterruptedException {
-        List<Callable<BatchWriteResult>> batches =
-                IntStream.iterate(0, from -> from < data.items(), from -> from + BATCH_ITEMS)
-                        .mapToObj(from -> (Callable<BatchWriteResult>) () -> write(from))
-                        .toList();
-        try (ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
-            for (Future<BatchWriteResult> batch : writers.invokeAll(batches)) {
-                if (!batch.get().unprocessed().isEmpty()) {
-                    throw new IllegalStateException(
-                            "not all of the data set was written: " + batch.get().unprocessed());
-                }
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot write the data set", e.getCause());
-        }
-    }
-
-    private BatchWriteResult write(int from) {
-        List<BatchWrite.Write> puts =
-                IntStream.range(from, Math.min(from + BATCH_ITEMS, data.items()))
-                        .<BatchWrite.Write>mapToObj(i -> new BatchWrite.Put(table, data.item(i)))
-                        .toList();
-        return client.get().batchWrite(BatchWrite.of(puts).timeout(LOAD_TIMEOUT));
+        new ItemBatches(client.get(), table, number -> data.item((int) number), Duration.ZERO)
+                .put(data.items());
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,8 @@ final class IndexClient implements ClientStep {
     private static final int ITEMS = 4_000;
 
     private static final int ITEMS_PER_LOAD = 500;
+
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
     private static final int COLLECTIONS = 200;
     private static final int GROUPS = 12;
     private static final int NUMBERS = 40;
@@ -91,10 +94,7 @@ final class IndexClient implements ClientStep {
                 items.add(new BatchWrite.Put(table, item));
                 known.wrote(key(i), Optional.of(item), Recorder.now(), false);
             }
-            loads.add(
-                    client.get()
-                            .async()
-                            .batchWrite(BatchWrite.of(items).timeout(DataSetClient.LOAD_TIMEOUT)));
+            loads.add(client.get().async().batchWrite(BatchWrite.of(items).timeout(LOAD_TIMEOUT)));
         }
         for (CompletableFuture<BatchWriteResult> load : loads) {
             if (!load.join().unprocessed().isEmpty()) {

@@ -430,7 +430,7 @@ public final class DevCommand implements Callable<Integer> {
     }
 
     /// @return whether all sample tables exist now
-    private boolean loadSampleData(String endpoint) {
+    private boolean loadSampleData(String endpoint) throws InterruptedException {
         try (KvasirClient client =
                 KvasirClient.builder().endpoints(List.of(endpoint)).timeout(LOAD_TIMEOUT).build()) {
             List<String> present = new SampleShop().loadUnlessPresent(client);

@@ -1,13 +1,14 @@
 package io.kvasir.cli.dev;
 
-import io.kvasir.client.BatchWrite;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.TableIndex;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -33,7 +34,6 @@ final class SampleShop {
     private static final int PRODUCTS_PER_ORDER_MAX = 3;
     private static final int PRICE_MAX = 120;
     private static final int STOCK_MAX = 50;
-    private static final int BATCH_ITEMS = 25;
     private static final Instant FIRST_ORDER = Instant.parse("2026-01-05T09:00:00Z");
     private static final int MINUTES_BETWEEN_ORDERS = 437;
     private static final List<String> FIRST_NAMES =
@@ -58,7 +58,7 @@ final class SampleShop {
     /// Creates and fills the tables, unless one of them exists: it may hold the user's own data.
     ///
     /// @return the tables that existed; empty if the shop was loaded
-    List<String> loadUnlessPresent(KvasirClient client) {
+    List<String> loadUnlessPresent(KvasirClient client) throws InterruptedException {
         List<String> present = client.listTables().stream().filter(TABLES::contains).toList();
         if (present.isEmpty()) {
             client.createTable("Customers", KeySchema.of("id", KeyType.S));
@@ -76,19 +76,10 @@ final class SampleShop {
         return present;
     }
 
-    private static void put(KvasirClient client, String table, List<Item> items) {
-        for (int from = 0; from < items.size(); from += BATCH_ITEMS) {
-            List<BatchWrite.Put> puts =
-                    items.stream()
-                            .skip(from)
-                            .limit(BATCH_ITEMS)
-                            .map(item -> new BatchWrite.Put(table, item))
-                            .toList();
-            var unprocessed = client.batchWrite(BatchWrite.of(puts)).unprocessed();
-            if (!unprocessed.isEmpty()) {
-                throw unprocessed.getFirst().reason();
-            }
-        }
+    private static void put(KvasirClient client, String table, List<Item> items)
+            throws InterruptedException {
+        new ItemBatches(client, table, number -> items.get((int) number), Duration.ZERO)
+                .put(items.size());
     }
 
     private Item customer(int number) {

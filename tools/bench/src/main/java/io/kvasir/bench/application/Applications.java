@@ -6,6 +6,7 @@ import io.kvasir.bench.application.ApplicationTables.Row;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
+import io.kvasir.engines.fill.Writers.Step;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -33,11 +34,6 @@ public final class Applications {
 
     public Applications(ApplicationTables tables) {
         this.tables = tables;
-    }
-
-    /// A part of the loading, which may be repeated after a failure.
-    public interface Step {
-        void run(long number) throws Exception;
     }
 
     /// A runner of a step for each number from 0 up to `count`.

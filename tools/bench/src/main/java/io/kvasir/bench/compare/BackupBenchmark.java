@@ -1,8 +1,8 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.bench.store.ItemBatches;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.launcher.LocalRegions;
 import io.kvasir.proto.v1.Backup;
 import java.util.Map;

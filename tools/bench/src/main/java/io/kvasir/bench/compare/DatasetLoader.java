@@ -1,14 +1,14 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.bench.application.Applications.Step;
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
-import io.kvasir.bench.store.Writers;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.Feature;
 import io.kvasir.bench.workload.Shape;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.Workload;
+import io.kvasir.engines.fill.Writers;
+import io.kvasir.engines.fill.Writers.Step;
 import io.kvasir.model.Bytes;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,11 +1,11 @@
 package io.kvasir.bench.compare;
 
-import io.kvasir.bench.store.ItemBatches;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Query;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.launcher.LocalRegions;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;

@@ -1,12 +1,12 @@
 package io.kvasir.bench.compare;
 
 import io.kvasir.bench.process.ServerCpu;
-import io.kvasir.bench.store.ItemBatches;
 import io.kvasir.bench.store.PgvectorTable;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.SearchVectors;
 import io.kvasir.client.TableIndex;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.launcher.LocalRegions;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;

@@ -15,6 +15,7 @@ import io.kvasir.client.TableAlreadyExistsException;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TransactWrite;
 import io.kvasir.client.UpdateItem;
+import io.kvasir.engines.fill.ItemBatches;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.BinaryValue;

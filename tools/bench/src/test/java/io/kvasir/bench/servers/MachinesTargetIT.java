@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.bench.application.Applications;
 import io.kvasir.bench.store.Store;
-import io.kvasir.bench.store.Writers;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.StoreOperation;
 import io.kvasir.bench.workload.StoreOperation.Freshness;
 import io.kvasir.bench.workload.Workload;
+import io.kvasir.engines.fill.Writers;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.port.LoopbackPorts;

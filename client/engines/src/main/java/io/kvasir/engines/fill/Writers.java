@@ -1,23 +1,29 @@
-package io.kvasir.bench.store;
+package io.kvasir.engines.fill;
 
-import io.kvasir.bench.application.Applications.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The concurrent loop with which benchmarks load their data.
+/// The concurrent loop with which data is loaded.
 public final class Writers {
     private Writers() {}
+
+    /// The work for one number, which a loader may repeat after a failure.
+    public interface Step {
+        void run(long number) throws Exception;
+    }
 
     /// Runs a step for each number from `from` up to `to`, starting them in ascending order. After
     /// a failure no further step starts.
     ///
     /// @param writers the number of steps that run at once
-    /// @throws java.util.concurrent.ExecutionException if a step fails
-    public static void each(long from, long to, int writers, Step step) throws Exception {
+    /// @throws ExecutionException if a step fails
+    public static void each(long from, long to, int writers, Step step)
+            throws InterruptedException, ExecutionException {
         AtomicLong next = new AtomicLong(from);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.kvasir.bench.store;
+package io.kvasir.engines.fill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
