@@ -16,6 +16,7 @@ import io.kvasir.cli.local.LinkCommand;
 import io.kvasir.cli.local.LocalCommand;
 import io.kvasir.cli.machine.MachineCommand;
 import io.kvasir.cli.machine.StartCommand;
+import io.kvasir.cli.region.RegionCommand;
 import io.kvasir.cli.server.ControlPlaneCommand;
 import io.kvasir.cli.server.NodeCommand;
 import io.kvasir.cli.server.RouterCommand;
@@ -68,6 +69,7 @@ public final class Kvasir {
         COMMANDS.put("dev", DevCommand.class);
         COMMANDS.put("start", StartCommand.class);
         COMMANDS.put("machine", MachineCommand.class);
+        COMMANDS.put("region", RegionCommand.class);
         COMMANDS.put("local", LocalCommand.class);
         COMMANDS.put("link", LinkCommand.class);
         COMMANDS.put("control-plane", ControlPlaneCommand.class);

@@ -66,6 +66,11 @@ public final class ClusterAdmin {
         return new MachineAdmin(calls);
     }
 
+    /// Returns the API that links clusters of `kvasir start` as regions.
+    public RegionAdmin regions() {
+        return new RegionAdmin(calls);
+    }
+
     /// Describes the nodes, partitions, tables and control plane members.
     public DescribeClusterResponse describe() {
         return calls.call(

@@ -63,6 +63,7 @@ public final class AccessControl {
     private final Optional<Principals> principals;
     private final Map<String, Policy> policies = new ConcurrentHashMap<>();
     private final AtomicLong policyChars = new AtomicLong();
+    private volatile Function<String, Optional<User>> regions = _ -> Optional.empty();
 
     /// @param principals empty to allow every request and only audit it
     /// @param timeout the time limit for looking up a table that is not in the map
@@ -86,6 +87,11 @@ public final class AccessControl {
 
     public void setAuditLevel(AuditLevel level) {
         audit.setLevel(level);
+    }
+
+    /// @param linked returns the linked region whose credentials an authorization header has
+    void admitRegions(Function<String, Optional<User>> linked) {
+        regions = linked;
     }
 
     public Optional<Principals> principals() {
@@ -125,6 +131,12 @@ public final class AccessControl {
                 : begin(origin, accessKeyId, returnedCapacity);
     }
 
+    /// Begins a request of a caller that is not among the users.
+    RequestGuard begin(Origin origin, String accessKeyId, User caller) {
+        return new RequestGuard(
+                this, origin, accessKeyId, Optional.of(caller), Optional.empty(), "TOTAL");
+    }
+
     private RequestGuard beginSession(
             Origin origin,
             String accessKeyId,
@@ -153,11 +165,15 @@ public final class AccessControl {
     ///
     /// @throws RequestFailedException if the caller's key or role is revoked
     RequestGuard resume(BulkOwner owner) {
-        Origin origin =
-                new Origin(
-                        owner.getApi(),
-                        "BulkOperation",
-                        new RemoteEnd(owner.getAddress(), owner.getSecure()));
+        return resume(owner, origin(owner, "BulkOperation"));
+    }
+
+    static Origin origin(BulkOwner owner, String operation) {
+        return new Origin(
+                owner.getApi(), operation, new RemoteEnd(owner.getAddress(), owner.getSecure()));
+    }
+
+    RequestGuard resume(BulkOwner owner, Origin origin) {
         String key = owner.getAccessKeyId();
         if (owner.getSessionClaims().isEmpty()) {
             return begin(origin, key, owner.getReturnedCapacity());
@@ -204,11 +220,13 @@ public final class AccessControl {
                         sessions -> sessions.authenticate(session.get(), clock.instant()),
                         "TOTAL");
             }
-            accessKeyId =
-                    principals
-                            .get()
-                            .verify(authorization)
-                            .orElseThrow(() -> invalidKey(origin, authorization));
+            Optional<String> verified = principals.get().verify(authorization);
+            if (verified.isEmpty()) {
+                return regions.apply(authorization)
+                        .map(region -> begin(origin, region.name(), region))
+                        .orElseThrow(() -> invalidKey(origin, authorization));
+            }
+            accessKeyId = verified.get();
         }
         return begin(origin, accessKeyId, "TOTAL");
     }

@@ -88,7 +88,13 @@ final class JobServices {
         regions =
                 parts.add(
                         new MultiRegion(
-                                region, config.jobs().regions(), core, jobs, runner, registry));
+                                region,
+                                config.jobs().regions(),
+                                core,
+                                jobs,
+                                runner,
+                                registry,
+                                this::measureJobs));
         try {
             useArchives(config.jobs().archives(), PrivateFiles.NONE);
         } catch (InvalidArgumentException e) {

@@ -1,6 +1,8 @@
 package io.kvasir.router.app;
 
+import io.kvasir.router.region.RegionsFile;
 import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.settings.SettingsException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -9,8 +11,11 @@ import java.util.Optional;
 ///
 /// @param archives each as `NAME=LOCATION`; the first is the default
 /// @param regions the file that lists the other regions
-public record JobsConfig(List<String> archives, Optional<Path> regions) {
-    public static final JobsConfig NONE = new JobsConfig(List.of(), Optional.empty());
+/// @param regionAddress the `host:port` at which linked regions reach the gRPC port
+public record JobsConfig(
+        List<String> archives, Optional<Path> regions, Optional<String> regionAddress) {
+    public static final JobsConfig NONE =
+            new JobsConfig(List.of(), Optional.empty(), Optional.empty());
 
     public JobsConfig {
         archives = List.copyOf(archives);
@@ -18,8 +23,14 @@ public record JobsConfig(List<String> archives, Optional<Path> regions) {
 
     static JobsConfig from(Settings settings) {
         String regions = settings.text("regions", "");
+        String address = settings.text("region-address", "");
+        if (!address.isEmpty() && !RegionsFile.isAddress(address)) {
+            throw new SettingsException(
+                    "region-address is '" + address + "'; it must be HOST:PORT");
+        }
         return new JobsConfig(
                 settings.list("archives", List.of()),
-                regions.isEmpty() ? Optional.empty() : Optional.of(Path.of(regions)));
+                regions.isEmpty() ? Optional.empty() : Optional.of(Path.of(regions)),
+                Optional.of(address).filter(given -> !given.isEmpty()));
     }
 }

@@ -13,6 +13,7 @@ import io.kvasir.partiql.StatementService;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
+import io.kvasir.router.access.RegionAccess;
 import io.kvasir.router.access.RoleAccess;
 import io.kvasir.router.access.TableWarnings;
 import io.kvasir.router.auth.Authenticator;
@@ -37,6 +38,7 @@ import io.kvasir.router.grpc.ConfigurationService;
 import io.kvasir.router.grpc.DataService;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
+import io.kvasir.router.grpc.LinkedRegionsService;
 import io.kvasir.router.grpc.MachinesProxy;
 import io.kvasir.router.grpc.MaintenanceProxy;
 import io.kvasir.router.grpc.ResponseAccounting;
@@ -48,6 +50,9 @@ import io.kvasir.router.limit.FairWindows;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.metrics.RouterMetrics;
+import io.kvasir.router.region.LinkStore;
+import io.kvasir.router.region.RegionLinker;
+import io.kvasir.router.region.RegionName;
 import io.kvasir.router.sts.StsEndpoint;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingConfig;
@@ -269,7 +274,7 @@ public final class Router implements AutoCloseable {
         ComparedRouterSettings.report(
                 own,
                 shared.config,
-                shared.jobs.features().regions().linked(),
+                shared.jobs.features().regions().configured(),
                 unrestrictedKeys(shared.config).keySet());
         shared.held.ifPresent(cluster -> own.addCheck(cluster::check));
     }
@@ -320,6 +325,7 @@ public final class Router implements AutoCloseable {
                 new ChangesService(new TableWatches(shared.streams, core.tables()), dispatcher);
         shared.metrics.gauge(
                 "kvasir.change.watches", "Open change stream watches", changes::watches);
+        Optional<RegionLinker> linker = host.memberTls().map(_ -> parts.add(linker(shared)));
         Stream<BindableService> services =
                 Stream.of(
                         dataService,
@@ -336,19 +342,18 @@ public final class Router implements AutoCloseable {
                                 core, dispatcher, own, host.deployment(), shared.threads),
                         new ConfigurationService(shared.editor(), dispatcher),
                         new MachinesProxy(core, dispatcher),
+                        new LinkedRegionsService(linker, dispatcher),
                         new ClusterProxy(core, dispatcher));
         Stream<BindableService> guarded =
                 Stream.concat(services, shared.jobs.grpc(dispatcher, shared.operations()))
                         .map(shared::served)
                         .map(console::offer);
-        BindableService sessions =
-                ErrorStatusAdapter.of(new SessionsService(shared.roles, dispatcher));
         RpcServer grpc =
                 RpcServer.start(
                         shared.network,
                         config.host(),
                         config.grpcPort(),
-                        Stream.concat(guarded, Stream.of(sessions)).toList(),
+                        Stream.concat(guarded, withoutUsers(shared, linker, dispatcher)).toList(),
                         interceptors(shared, host),
                         DataService.NEVER_BLOCKING,
                         config.grpcConnectionAge(),
@@ -357,6 +362,35 @@ public final class Router implements AutoCloseable {
         parts.add(dataService);
         parts.add(changes);
         return grpc;
+    }
+
+    /// The services that authenticate their callers themselves.
+    private static Stream<BindableService> withoutUsers(
+            Shared shared, Optional<RegionLinker> linker, CallDispatcher dispatcher) {
+        return Stream.concat(
+                        Stream.of(new SessionsService(shared.roles, dispatcher)),
+                        linker.map(RegionLinker::service).stream())
+                .map(ErrorStatusAdapter::of);
+    }
+
+    private static RegionLinker linker(Shared shared) {
+        RouterConfig config = shared.config;
+        LinkStore store =
+                new LinkStore(
+                        new LinkStore.Self(
+                                config.name(),
+                                config.dynamodb().region(),
+                                config.jobs().regionAddress(),
+                                config.grpcPort()),
+                        shared.held.orElseThrow().secrets(),
+                        shared.core.controlPlane(),
+                        Clock.systemUTC());
+        return new RegionLinker(
+                store,
+                new RegionName(shared.editor().orElseThrow()),
+                shared.jobs.features().regions(),
+                new RegionAccess(shared.access.orElseThrow(), unrestrictedKeys(config).keySet()),
+                () -> shared.core.map().tables());
     }
 
     /// Only a separate router serves gRPC's health and reflection to anyone.

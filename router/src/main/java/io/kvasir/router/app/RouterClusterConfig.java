@@ -11,6 +11,7 @@ import io.kvasir.router.access.Principals;
 import io.kvasir.router.config.ArchivesCheck;
 import io.kvasir.router.config.ConfigEditor;
 import io.kvasir.router.config.PrivateFiles;
+import io.kvasir.router.region.RegionName;
 import io.kvasir.routing.ControlPlaneCalls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.config.AppliedSettings;
@@ -203,6 +204,7 @@ final class RouterClusterConfig {
                 privateFiles,
                 change -> {
                     RouterConfig changed = settings.preview(change.getSetMap());
+                    RegionName.requireKept(change, secrets, core.map().tables());
                     String archives = ClusterSetting.ARCHIVES.key();
                     if (change.containsSet(archives) || change.getResetList().contains(archives)) {
                         ArchivesCheck.require(

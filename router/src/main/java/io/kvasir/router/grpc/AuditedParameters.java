@@ -17,7 +17,10 @@ import java.util.Set;
 final class AuditedParameters {
     /// The public protocol cannot mark them with `debug_redact`, which needs protoc 22.
     private static final Set<String> SECRET =
-            Set.of("kvasir.v1.PutUsersRequest.document", "kvasir.v1.ChangeSettingsRequest.set");
+            Set.of(
+                    "kvasir.v1.LinkRegionRequest.token",
+                    "kvasir.v1.PutUsersRequest.document",
+                    "kvasir.v1.ChangeSettingsRequest.set");
 
     private AuditedParameters() {}
 

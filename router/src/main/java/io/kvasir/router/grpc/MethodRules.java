@@ -19,6 +19,7 @@ import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.DescribeRecoveryRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.GroupsGrpc;
+import io.kvasir.proto.v1.LinkedRegionsGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListReplicasRequest;
 import io.kvasir.proto.v1.MachinesGrpc;
@@ -86,6 +87,7 @@ final class MethodRules {
         addBulkOperations();
         addRegions();
         addRegionLinks();
+        addLinkedRegions();
         addCluster();
         addConfigChange(ConfigurationGrpc.getPutUsersMethod());
         addConfigChange(ConfigurationGrpc.getChangeSettingsMethod());
@@ -289,6 +291,22 @@ final class MethodRules {
         once(
                 RegionsGrpc.getCheckReplicasMethod(),
                 request -> Permission.dynamoDb("Scan", table(request.getTable())).onAllData());
+    }
+
+    private void addLinkedRegions() {
+        once(
+                LinkedRegionsGrpc.getListRegionsMethod(),
+                _ -> Permission.kvasir("DescribeCluster", Resource.ACCOUNT));
+        for (MethodDescriptor<?, ?> method :
+                List.of(
+                        LinkedRegionsGrpc.getRevokeRegionTokensMethod(),
+                        LinkedRegionsGrpc.getLinkRegionMethod(),
+                        LinkedRegionsGrpc.getUnlinkRegionMethod())) {
+            String action = Objects.requireNonNull(method.getBareMethodName());
+            once(method, _ -> Permission.kvasir(action, Resource.ACCOUNT));
+        }
+        // The service audits the grant, because it needs the caller for the token.
+        addConfigChange(LinkedRegionsGrpc.getCreateRegionTokenMethod());
     }
 
     private void addRegionLinks() {

@@ -6,6 +6,8 @@ import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status.Code;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.kvasir.jobs.region.Peer;
 import io.kvasir.jobs.region.Region;
@@ -23,6 +25,7 @@ import io.kvasir.proto.internal.v1.PeerReadRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
 import io.kvasir.proto.internal.v1.PeerWatchRequest;
 import io.kvasir.proto.internal.v1.PeerWatchResponse;
+import io.kvasir.proto.internal.v1.RegionCard;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.router.auth.CredentialsFile;
@@ -31,6 +34,7 @@ import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.routing.rpc.UnaryCall;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.PinnedKeys;
 import io.kvasir.runtime.tls.TlsProvider;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,10 +55,15 @@ final class GrpcPeer implements Peer, AutoCloseable {
     private static final Duration TIMEOUT = Region.TIMEOUT.plusSeconds(5);
 
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final Metadata.Key<String> AUTHORIZATION =
+    static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    /// The name that links ask for in the handshake. A machine presents a custom certificate only
+    /// for a name that it covers, and none can cover this one.
+    private static final String LINK_AUTHORITY = "region.kvasir.invalid";
+
     private final String name;
+    private final boolean isLinked;
     private final Optional<TlsMaterial> tls;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final AtomicInteger current;
@@ -64,12 +73,33 @@ final class GrpcPeer implements Peer, AutoCloseable {
         Metadata headers = new Metadata();
         region.credentials().ifPresent(file -> headers.put(AUTHORIZATION, authorization(file)));
         name = region.name();
+        isLinked = false;
         tls = region.tls().map(TlsMaterial::load);
         for (String router : region.routers()) {
             channels.add(
                     RoutingCore.channel(
                                     router,
                                     tls.map(GrpcPeer::credentials).orElse(TlsMaterial.PLAIN_TEXT))
+                            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                            .build());
+        }
+        current = new AtomicInteger(ThreadLocalRandom.current().nextInt(channels.size()));
+    }
+
+    /// A client of a linked region, which accepts only the keys on that region's card.
+    GrpcPeer(RegionCard card, LinkCredentials credentials) {
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, credentials.header());
+        name = card.getRegion();
+        isLinked = true;
+        tls = Optional.empty();
+        PinnedKeys keys = new PinnedKeys();
+        keys.set(card.getRoutersList().stream().map(RegionCard.Router::getKey).toList());
+        ChannelCredentials pinned = TlsChannelCredentials.newBuilder().trustManager(keys).build();
+        for (String router : RegionCards.addresses(card)) {
+            channels.add(
+                    RoutingCore.channel(router, pinned)
+                            .overrideAuthority(LINK_AUTHORITY)
                             .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                             .build());
         }
@@ -133,7 +163,7 @@ final class GrpcPeer implements Peer, AutoCloseable {
         return call(RegionLinkGrpc.getForwardMethod(), request, true);
     }
 
-    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request, boolean hasEffect) {
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request, boolean hasEffect) {
         Deadline deadline = Deadline.after(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         for (int attempt = 1; ; attempt++) {
             int router = current.get();
@@ -145,10 +175,10 @@ final class GrpcPeer implements Peer, AutoCloseable {
             }
             CallResult.Failed<R> failed = (CallResult.Failed<R>) result;
             RequestFailedException failure = failure(failed, hasEffect);
-            if (failure.code() == ErrorCode.UNAVAILABLE
-                    || failure.code() == ErrorCode.DEADLINE_EXCEEDED
-                    || failure.code() == ErrorCode.OUTCOME_UNKNOWN
-                    || failed.isUnimplemented()) {
+            // A router that is cut off from its control plane may not know a link's new secret.
+            boolean isUnknown =
+                    isLinked && failed.status().getStatus().getCode() == Code.UNAUTHENTICATED;
+            if (isTransient(failure) || failed.isUnimplemented() || isUnknown) {
                 current.compareAndSet(router, (router + 1) % channels.size());
                 reconnect();
             }
@@ -156,6 +186,13 @@ final class GrpcPeer implements Peer, AutoCloseable {
                 throw failure;
             }
         }
+    }
+
+    /// Whether another router might have responded.
+    static boolean isTransient(RequestFailedException failure) {
+        return failure.code() == ErrorCode.UNAVAILABLE
+                || failure.code() == ErrorCode.DEADLINE_EXCEEDED
+                || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
     }
 
     /// After a long outage, gRPC would wait up to two minutes before it connects again.
@@ -193,10 +230,16 @@ final class GrpcPeer implements Peer, AutoCloseable {
                         ErrorCode.PRECONDITION_FAILED,
                         "region "
                                 + name
-                                + " rejects the credentials of the regions file: "
+                                + " rejects the credentials of "
+                                + (isLinked ? "its link: " : "the regions file: ")
                                 + failure.message())
                 : new RequestFailedException(
                         failure.code(), "region " + name + ": " + failure.message());
+    }
+
+    /// Closes the connections once their calls have ended.
+    void retire() {
+        channels.forEach(ManagedChannel::shutdown);
     }
 
     @Override

@@ -84,7 +84,7 @@ final class RegionLinkService extends RegionLinkGrpc.RegionLinkImplBase {
                 });
     }
 
-    private static <R> void respond(StreamObserver<R> observer, Supplier<R> work) {
+    static <R> void respond(StreamObserver<R> observer, Supplier<R> work) {
         if (observer instanceof ServerCallStreamObserver<R> call) {
             // Without a handler, responding to a canceled call would throw.
             call.setOnCancelHandler(() -> {});

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A parser of the YAML file that maps region names to their routers and credentials.
-final class RegionsFile {
+public final class RegionsFile {
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
     private static final Pattern ADDRESS =
             Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:]+]):([0-9]{1,5})");
@@ -46,7 +46,7 @@ final class RegionsFile {
                 fault ->
                         new SettingsException(
                                 "regions file " + file + ": region '" + name + "' " + fault);
-        if (!NAME.matcher(name).matches()) {
+        if (!isName(name)) {
             throw invalid.apply("must be named with 1 to 32 characters of a-z, 0-9 and '-'");
         }
         List<String> routers = settings.list(name + ".routers", List.of());
@@ -71,7 +71,11 @@ final class RegionsFile {
                 name, routers, plaintext ? Optional.empty() : Optional.of(tls), credentials);
     }
 
-    private static boolean isAddress(String text) {
+    static boolean isName(String text) {
+        return NAME.matcher(text).matches();
+    }
+
+    public static boolean isAddress(String text) {
         Matcher address = ADDRESS.matcher(text);
         return address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX;
     }

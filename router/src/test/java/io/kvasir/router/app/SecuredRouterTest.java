@@ -48,6 +48,7 @@ import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.GroupsGrpc;
+import io.kvasir.proto.v1.LinkedRegionsGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -174,6 +175,11 @@ class SecuredRouterTest {
             RevokeJoinTokens | kvasir:RevokeJoinTokens | |
             SetSharedNames | kvasir:SetSharedNames | |
             RotateAuthority | kvasir:RotateAuthority | |
+            ListRegions | kvasir:DescribeCluster | |
+            CreateRegionToken | kvasir:CreateRegionToken | |
+            RevokeRegionTokens | kvasir:RevokeRegionTokens | |
+            LinkRegion | kvasir:LinkRegion | |
+            UnlinkRegion | kvasir:UnlinkRegion | |
             GetUsers | kvasir:GetUsers | |
             PutUsers | kvasir:PutUsers | |
             ListSettings | kvasir:ListSettings | |
@@ -227,6 +233,7 @@ class SecuredRouterTest {
                             ConfigurationGrpc.getServiceDescriptor(),
                             MachinesGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor(),
+                            LinkedRegionsGrpc.getServiceDescriptor(),
                             RegionLinkGrpc.getServiceDescriptor(),
                             TablesGrpc.getServiceDescriptor(),
                             ClusterGrpc.getServiceDescriptor())

@@ -49,6 +49,7 @@ public final class Actions {
             FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems
             GetUsers PutUsers ListSettings ChangeSettings
             RemoveMachine CreateJoinToken RevokeJoinTokens SetSharedNames RotateAuthority
+            CreateRegionToken RevokeRegionTokens LinkRegion UnlinkRegion
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
 

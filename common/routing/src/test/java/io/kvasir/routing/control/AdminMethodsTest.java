@@ -7,6 +7,7 @@ import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
+import io.kvasir.proto.v1.LinkedRegionsGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -23,6 +24,7 @@ class AdminMethodsTest {
                             MaintenanceGrpc.getServiceDescriptor(),
                             ConfigurationGrpc.getServiceDescriptor(),
                             MachinesGrpc.getServiceDescriptor(),
+                            LinkedRegionsGrpc.getServiceDescriptor(),
                             BackupsGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor())
                     .flatMap(service -> service.getMethods().stream())

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -26,11 +27,15 @@ public final class AppliedSettings<C> {
     private volatile Map<String, String> inForce = Map.of();
     private volatile C current;
 
+    /// The settings that [#current] was parsed from.
+    private Settings inUse;
+
     public AppliedSettings(String role, Settings own, Function<Settings, C> parse) {
         this.role = role;
         this.own = own;
         this.parse = parse;
-        this.current = parse.apply(own.overriddenBy(Map.of()));
+        this.inUse = own.overriddenBy(Map.of());
+        this.current = parse.apply(inUse);
     }
 
     public C current() {
@@ -86,9 +91,11 @@ public final class AppliedSettings<C> {
             try {
                 Settings settings = own.overriddenBy(next);
                 C config = parse.apply(settings);
-                if (setting.needsRestart() == isStarting) {
+                if (setting.needsRestart() == isStarting
+                        || (setting.needsRestart() && hasValueInUse(settings, key))) {
                     server.accept(config);
                     current = config;
+                    inUse = settings;
                     inForce = Map.copyOf(next);
                     ProcessRecord.addSettings(role, settings);
                 } else {
@@ -102,5 +109,17 @@ public final class AppliedSettings<C> {
                 .setVersion(wanted.getVersion())
                 .setProblem(String.join("; ", problems))
                 .build();
+    }
+
+    /// A value that the server already runs with needs no restart.
+    private boolean hasValueInUse(Settings parsed, String key) {
+        return value(parsed, key).filter(value(inUse, key).orElse("")::equals).isPresent();
+    }
+
+    private static Optional<String> value(Settings parsed, String key) {
+        return parsed.described().stream()
+                .filter(each -> each.key().equals(key))
+                .map(Settings.Described::value)
+                .findFirst();
     }
 }

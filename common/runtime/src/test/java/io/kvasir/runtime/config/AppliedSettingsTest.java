@@ -47,6 +47,14 @@ class AppliedSettingsTest {
     }
 
     @Test
+    void needsNoRestartForTheValueInUse() {
+        assertThat(applied.update(holding(Map.of("strict-arns", "false")), _ -> {}).getProblem())
+                .isEmpty();
+        assertThat(applied.update(holding(Map.of("strict-arns", "true")), _ -> {}).getProblem())
+                .isEqualTo("strict-arns needs a restart");
+    }
+
+    @Test
     void reportsAndRetriesAValueThatFailsWithoutHoldingUpOthers() {
         ConfigDocument all =
                 holding(Map.of("audit", "all", "archives", "shared", "strict-arns", "sometimes"));

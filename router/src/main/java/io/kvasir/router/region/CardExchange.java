@@ -1,0 +1,194 @@
+package io.kvasir.router.region;
+
+import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.ExchangeCardsResponse;
+import io.kvasir.proto.internal.v1.RegionCard;
+import io.kvasir.proto.internal.v1.RegionCardsGrpc;
+import io.kvasir.proto.internal.v1.StoredLinks.Link;
+import io.kvasir.proto.internal.v1.StoredLinks.Token;
+import io.kvasir.router.access.RegionAccess;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The loop in which a router keeps its cluster's card current, and exchanges it with each linked
+/// region. Without links and tokens, it calls nobody. [LinkBook] has the rules.
+final class CardExchange implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CardExchange.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    private static final Contact NONE = new Contact("no call has completed yet", "");
+
+    private final LinkStore store;
+    private final MultiRegion regions;
+    private final RegionAccess access;
+    private final Runnable shareName;
+    private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name("kvasir-region-cards-", 0).factory());
+    private int removalsSeen = -1;
+    private String loggedProblem = "";
+
+    /// The problems of the last exchange, each empty if there was none.
+    ///
+    /// @param inbound what the other region said of its own calls
+    record Contact(String outbound, String inbound) {}
+
+    /// @param shareName makes this router's region that of the cluster's future machines
+    CardExchange(LinkStore store, MultiRegion regions, RegionAccess access, Runnable shareName) {
+        this.access = access;
+        this.store = store;
+        this.regions = regions;
+        this.shareName = shareName;
+    }
+
+    void start() {
+        var _ =
+                threads.submit(() -> {
+                    while (!threads.isShutdown()) {
+                        round();
+                        Thread.sleep(PERIOD);
+                    }
+                    return true;
+                });
+    }
+
+    Contact contact(String region) {
+        return contacts.getOrDefault(region, NONE);
+    }
+
+    private void round() {
+        LinkBook book = store.copy();
+        contacts.keySet().removeIf(region -> book.link(region).isEmpty());
+        if (book.links().isEmpty() && RegionTokens.valid(book, store.now()).isEmpty()) {
+            return;
+        }
+        for (Link link : book.links()) {
+            // A region that does not respond must not hold up the others.
+            if (inFlight.add(LinkBook.region(link))) {
+                threads.execute(() -> exchange(book, link));
+            }
+        }
+        try {
+            maintain(book);
+            loggedProblem = "";
+        } catch (RuntimeException e) {
+            String problem = String.valueOf(e.getMessage());
+            if (!problem.equals(loggedProblem) && !threads.isShutdown()) {
+                LOG.warn("Cannot update the links to other regions: {}", problem);
+            }
+            loggedProblem = problem;
+        }
+    }
+
+    private void maintain(LinkBook book) {
+        // A removed machine can read the secrets until the members have the new list, which takes
+        // them a second. So new secrets are made a round after the removal.
+        int settled = removalsSeen;
+        // The import of an old users file can bring a key back, but must not revive its tokens.
+        List<Token> ended =
+                book.stored().getTokensList().stream().filter(access::hasLostItsKey).toList();
+        UnaryOperator<LinkBook> change =
+                each ->
+                        each.own().getRemovals() == settled
+                                ? each.withoutTokens(ended::contains)
+                                        .rotated(LinkCredentials::newSecret)
+                                : each;
+        LinkBook refreshed = store.refreshed(book);
+        removalsSeen = refreshed.own().getRemovals();
+        if (!change.apply(refreshed).equals(book)) {
+            var _ = store.edit(change);
+        }
+        if (!book.links().stream().allMatch(LinkBook::isPending)) {
+            shareName.run();
+        }
+    }
+
+    private void exchange(LinkBook book, Link link) {
+        String region = LinkBook.region(link);
+        try {
+            ExchangeCardsResponse response = call(link, book.card(link));
+            RegionCard card = RegionCards.checked(response.getCard());
+            LinkBook.require(card.getRegion().equals(region), "another region has responded");
+            // A response must not outlive its link, which a token may have replaced meanwhile.
+            UnaryOperator<LinkBook> inform =
+                    each ->
+                            each.link(region).filter(now -> isSameLink(link, now)).isPresent()
+                                    ? each.informed(card, response.getAcceptedList())
+                                    : each;
+            if (!inform.apply(store.copy()).equals(store.copy())) {
+                var _ = store.edit(inform);
+            }
+            record(region, new Contact("", ErrorText.value(response.getProblem())));
+        } catch (RequestFailedException | InvalidArgumentException e) {
+            record(region, new Contact(String.valueOf(e.getMessage()), ""));
+        } finally {
+            inFlight.remove(region);
+        }
+    }
+
+    private ExchangeCardsResponse call(Link link, RegionCard own) {
+        var method = RegionCardsGrpc.getExchangeCardsMethod();
+        if (!LinkBook.isPending(link)) {
+            return regions.peer(LinkBook.region(link)).call(method, own, false);
+        }
+        var credentials = new LinkCredentials(store.region(), link.getSecret());
+        try (GrpcPeer peer = new GrpcPeer(link.getPeer(), credentials)) {
+            return peer.call(method, own, false);
+        }
+    }
+
+    private static boolean isSameLink(Link before, Link now) {
+        return before.getToken().equals(now.getToken());
+    }
+
+    private void record(String region, Contact contact) {
+        Contact before = contact(region);
+        contacts.put(region, contact);
+        if (threads.isShutdown()) {
+            return;
+        }
+        if (before.outbound.isEmpty() && !contact.outbound.isEmpty()) {
+            LOG.warn("The link to {} fails: {}", region, contact.outbound);
+        } else if (!before.outbound.isEmpty() && contact.outbound.isEmpty()) {
+            LOG.info("The link to {} works", region);
+        }
+    }
+
+    /// Serves another region's exchange.
+    ExchangeCardsResponse respond(LinkCredentials caller, RegionCard card) {
+        UnaryOperator<LinkBook> inform =
+                each -> {
+                    Link link = each.authenticate(caller).orElseThrow(RegionCardsService::unknown);
+                    LinkBook.require(
+                            LinkBook.region(link).equals(card.getRegion()),
+                            "the card is that of another region");
+                    return each.informed(RegionCards.checked(card), List.of());
+                };
+        LinkBook book = store.copy();
+        if (!inform.apply(book).equals(book)) {
+            book = store.edit(inform);
+        }
+        Link link = book.link(caller.region()).orElseThrow();
+        return ExchangeCardsResponse.newBuilder()
+                .setCard(book.card(link))
+                .addAllAccepted(link.getPeer().getSecretHashesList())
+                .setProblem(contact(caller.region()).outbound)
+                .build();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

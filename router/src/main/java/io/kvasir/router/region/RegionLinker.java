@@ -1,0 +1,309 @@
+package io.kvasir.router.region;
+
+import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.kvasir.jobs.region.GlobalTables;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.proto.internal.v1.DropLinkRequest;
+import io.kvasir.proto.internal.v1.RedeemRegionTokenRequest;
+import io.kvasir.proto.internal.v1.RegionCard;
+import io.kvasir.proto.internal.v1.RegionCardsGrpc;
+import io.kvasir.proto.internal.v1.RegionToken;
+import io.kvasir.proto.internal.v1.StoredLinks.Link;
+import io.kvasir.proto.internal.v1.StoredLinks.Token;
+import io.kvasir.proto.v1.LinkedRegion;
+import io.kvasir.proto.v1.RegionList;
+import io.kvasir.proto.v1.UnlinkRegionResponse;
+import io.kvasir.router.access.RegionAccess;
+import io.kvasir.router.http.RemoteEnd;
+import io.kvasir.routing.Caller;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Both sides of the commands that link and unlink the regions of `kvasir start` (decision 60).
+/// Methods block, and can be repeated after any failure.
+public final class RegionLinker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RegionLinker.class);
+    private static final int TABLES_NAMED_MAX = 5;
+
+    private final LinkStore store;
+    private final RegionName name;
+    private final RegionAccess access;
+    private final Supplier<? extends Collection<Table>> tables;
+    private final CardExchange cards;
+
+    /// Applies the stored links, and follows them until it is closed.
+    public RegionLinker(
+            LinkStore store,
+            RegionName name,
+            MultiRegion regions,
+            RegionAccess access,
+            Supplier<? extends Collection<Table>> tables) {
+        this.store = store;
+        this.name = name;
+        this.access = access;
+        this.tables = tables;
+        cards = new CardExchange(store, regions, access, () -> name.share(store.region()));
+        access.admit(header ->
+                LinkCredentials.ofHeader(header)
+                        .flatMap(store.copy()::authenticate)
+                        .map(LinkBook::region));
+        store.watch(regions::follow);
+        cards.start();
+    }
+
+    /// The service that other regions call.
+    public BindableService service() {
+        return new RegionCardsService(this, cards);
+    }
+
+    public String createToken(long validSeconds, Caller caller) {
+        requireFinalName();
+        String secret = LinkCredentials.newSecret();
+        Token.Builder token = access.tokenOf(caller).setHash(LinkCredentials.hash(secret));
+        LinkBook book =
+                store.edit(each -> RegionTokens.adding(each, token, validSeconds, store.now()));
+        return RegionTokens.text(
+                book.own(),
+                store.router().orElseThrow(() -> rejected("this machine was removed")),
+                secret);
+    }
+
+    public void revokeTokens() {
+        var _ = store.edit(book -> book.withTokens(List.of()));
+    }
+
+    private void requireFinalName() {
+        RegionCards.requireName(store.region());
+        String shared = name.shared().orElse(store.region());
+        LinkBook.require(
+                shared.equals(store.region()),
+                "the cluster's dynamodb-region is %s, but this machine still runs as %s; restart the machines first"
+                        .formatted(shared, store.region()));
+    }
+
+    /// Presents a token to the cluster that made it.
+    ///
+    /// @return that cluster's region
+    public String link(String text) {
+        RegionToken token = RegionTokens.parse(text);
+        requireFinalName();
+        RegionCard contacts = token.getCard();
+        String region = contacts.getRegion();
+        ByteString hash = LinkCredentials.hash(token.getSecret());
+        String fresh = LinkCredentials.newSecret();
+        LinkBook book = store.edit(each -> each.offering(contacts, hash, fresh));
+        Link link = book.link(region).orElseThrow();
+        if (!LinkBook.isPending(link) && link.getToken().equals(hash)) {
+            return region;
+        }
+        String secret = link.getNextSecret().isEmpty() ? link.getSecret() : link.getNextSecret();
+        RegionCard peer;
+        try {
+            peer = present(token, book.card(secret), secret);
+        } catch (RequestFailedException e) {
+            if (e.code() == ErrorCode.PRECONDITION_FAILED && LinkBook.isPending(link)) {
+                var _ =
+                        store.edit(each ->
+                                each.link(region).equals(Optional.of(link))
+                                        ? each.without(region)
+                                        : each);
+            }
+            throw e;
+        }
+        var _ =
+                store.edit(each -> {
+                    LinkBook.require(each.link(region).isPresent(), "the link was just removed");
+                    return each.linked(peer, hash, secret, link.getRemovals());
+                });
+        return region;
+    }
+
+    private RegionCard present(RegionToken token, RegionCard own, String secret) {
+        RegionCard contacts = token.getCard();
+        var request = RedeemRegionTokenRequest.newBuilder().setSecret(token.getSecret());
+        try (GrpcPeer peer = new GrpcPeer(contacts, new LinkCredentials(store.region(), secret))) {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    RegionCard card =
+                            peer.call(
+                                    RegionCardsGrpc.getRedeemRegionTokenMethod(),
+                                    request.setCard(own).build(),
+                                    true);
+                    LinkBook.require(
+                            card.getRegion().equals(contacts.getRegion())
+                                    && card.getCluster() == contacts.getCluster(),
+                            "another region than the token's has responded");
+                    return RegionCards.checked(card);
+                } catch (RequestFailedException e) {
+                    if (!GrpcPeer.isTransient(e) || attempt == contacts.getRoutersCount()) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+
+    /// Serves the cluster that presents a token, and returns this cluster's card.
+    RegionCard redeem(RedeemRegionTokenRequest request, RemoteEnd source) {
+        ByteString hash = LinkCredentials.hash(request.getSecret());
+        RegionCard peer = RegionCards.checked(request.getCard());
+        // Strangers get no further than this router's copy.
+        LinkBook copy = store.copy();
+        Optional<Link> earlier = redeemed(copy, hash, peer);
+        if (earlier.isPresent()) {
+            return copy.card(earlier.get());
+        }
+        Token token = unused(copy, hash).orElseThrow(() -> access.rejectToken(source));
+        String secret = LinkCredentials.newSecret();
+        LinkBook book =
+                access.redeem(
+                        token,
+                        peer.getRegion(),
+                        source,
+                        () -> {
+                            requireFinalName();
+                            return store.edit(each -> {
+                                if (redeemed(each, hash, peer).isPresent()) {
+                                    return each;
+                                }
+                                if (unused(each, hash).isEmpty()) {
+                                    throw access.rejectToken(source);
+                                }
+                                return each.linked(peer, hash, secret, each.removals(peer));
+                            });
+                        });
+        return book.card(book.link(peer.getRegion()).orElseThrow());
+    }
+
+    private Optional<Token> unused(LinkBook book, ByteString hash) {
+        return RegionTokens.valid(book, store.now()).stream()
+                .filter(each -> each.getHash().equals(hash))
+                .findFirst();
+    }
+
+    /// The link that an earlier attempt of the same caller has made.
+    private static Optional<Link> redeemed(LinkBook book, ByteString token, RegionCard peer) {
+        return book.link(peer.getRegion())
+                .filter(link -> link.getToken().equals(token))
+                .filter(link ->
+                        link.getPeer().getSecretHashesList().contains(peer.getSecretHashes(0)));
+    }
+
+    public UnlinkRegionResponse unlink(String region, boolean force) {
+        RegionCards.requireName(region);
+        var response = UnlinkRegionResponse.newBuilder().setTables(replicated(region).size());
+        Link link = store.read().link(region).orElse(null);
+        if (link == null) {
+            return response.build();
+        }
+        if (!force) {
+            requireUnused(region);
+        }
+        // A region that is removed by force may be hostile, and must not delay that.
+        if (force || LinkBook.isPending(link)) {
+            var _ = store.edit(book -> book.without(region));
+            return response.setRemoved(true).setRemoteProblem(tell(link).orElse("")).build();
+        }
+        Optional<String> problem = tell(link);
+        if (problem.isPresent()) {
+            throw rejected(
+                    problem.get()
+                            + "; repeat the command, or add --force if the region is gone for good");
+        }
+        var _ = store.edit(book -> book.without(region));
+        return response.setRemoved(true).build();
+    }
+
+    /// Asks the other side to remove a link, and returns why it may not have.
+    private Optional<String> tell(Link link) {
+        try (GrpcPeer peer =
+                new GrpcPeer(
+                        link.getPeer(), new LinkCredentials(store.region(), link.getSecret()))) {
+            var _ =
+                    peer.call(
+                            RegionCardsGrpc.getDropLinkMethod(),
+                            DropLinkRequest.getDefaultInstance(),
+                            true);
+            return Optional.empty();
+        } catch (RequestFailedException e) {
+            return Optional.of(e.failure().message());
+        }
+    }
+
+    /// Serves the cluster that removes its link.
+    void drop(LinkCredentials caller) {
+        if (store.copy().authenticate(caller).isPresent()) {
+            requireUnused(caller.region());
+            var _ =
+                    store.edit(book ->
+                            book.authenticate(caller).isPresent()
+                                    ? book.without(caller.region())
+                                    : book);
+            LOG.info("Region {} has removed its link", caller.region());
+        }
+    }
+
+    private void requireUnused(String region) {
+        List<String> names = replicated(region);
+        LinkBook.require(
+                names.isEmpty(),
+                "tables of %s have a replica in %s (%s%s); first run `kvasir table replica remove TABLE %2$s` for each, with --force if that region is gone for good"
+                        .formatted(
+                                store.region(),
+                                region,
+                                String.join(", ", names.stream().limit(TABLES_NAMED_MAX).toList()),
+                                names.size() > TABLES_NAMED_MAX ? ", …" : ""));
+    }
+
+    private List<String> replicated(String region) {
+        return tables.get().stream()
+                .filter(table -> GlobalTables.route(table, region).isPresent())
+                .map(table -> table.name().value())
+                .toList();
+    }
+
+    public RegionList list() {
+        LinkBook book = store.checkedCopy();
+        RegionList.Builder list =
+                RegionList.newBuilder()
+                        .setLocal(store.region())
+                        .setTokens(RegionTokens.valid(book, store.now()).size());
+        for (Link link : book.links()) {
+            list.addRegions(
+                    LinkedRegion.newBuilder()
+                            .setName(LinkBook.region(link))
+                            .addAllAddresses(RegionCards.addresses(link.getPeer()))
+                            .setTables(replicated(LinkBook.region(link)).size())
+                            .setRotating(book.isRotating(link))
+                            .setProblem(problem(link)));
+        }
+        return list.build();
+    }
+
+    private String problem(Link link) {
+        String region = LinkBook.region(link);
+        CardExchange.Contact contact = cards.contact(region);
+        if (LinkBook.isPending(link)) {
+            return "`kvasir region link` did not finish; repeat it, or unlink the region";
+        }
+        return contact.inbound().isEmpty()
+                ? contact.outbound()
+                : region + " cannot call this region: " + contact.inbound();
+    }
+
+    private static RequestFailedException rejected(String reason) {
+        return new RequestFailedException(ErrorCode.PRECONDITION_FAILED, reason);
+    }
+
+    @Override
+    public void close() {
+        cards.close();
+    }
+}
