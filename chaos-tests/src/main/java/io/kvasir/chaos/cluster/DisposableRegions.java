@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 
 /// Independent clusters, one for each region. Their routers reach each other through proxies in
@@ -59,6 +61,20 @@ public final class DisposableRegions implements AutoCloseable {
         clusters.values().forEach(DisposableCluster::start);
     }
 
+    /// Names two clusters of `kvasir start`, and makes each machine announce a proxy as its
+    /// address. A machine has only one, so a third region could not be cut off separately.
+    public void prepareMachines() throws IOException {
+        for (var to : clusters.entrySet()) {
+            var from =
+                    to.equals(clusters.firstEntry()) ? clusters.lastEntry() : clusters.firstEntry();
+            Iterator<String> proxies = link(from, to).iterator();
+            for (ServerProcess machine : to.getValue().routers()) {
+                machine.change("dynamodb-region", to.getKey());
+                machine.change("region-address", proxies.next());
+            }
+        }
+    }
+
     /// @return the proxies' addresses, quoted for YAML
     private List<String> link(
             Map.Entry<String, DisposableCluster> from, Map.Entry<String, DisposableCluster> to)
@@ -87,6 +103,10 @@ public final class DisposableRegions implements AutoCloseable {
 
     public SequencedMap<String, DisposableCluster> clusters() {
         return Collections.unmodifiableSequencedMap(clusters);
+    }
+
+    public DisposableCluster cluster(String region) {
+        return Objects.requireNonNull(clusters.get(region));
     }
 
     public List<Link> links() {

@@ -23,12 +23,14 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
+import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.Callable;
@@ -46,6 +48,7 @@ final class RegionsRun {
     private final Recorder recorder = new Recorder();
     private final List<Region> regions = new ArrayList<>();
     private final List<Future<?>> schedules = new ArrayList<>();
+    private Optional<MachineLinks> machineLinks = Optional.empty();
 
     private record Region(
             String name,
@@ -62,7 +65,8 @@ final class RegionsRun {
     Verdicts run() throws Exception {
         WorkloadPlan plan = options.plan();
         try (DisposableRegions own = new DisposableRegions();
-                Connections connections = new Connections()) {
+                Closing parts = new Closing()) {
+            Map<String, Connections> connections = new LinkedHashMap<>();
             SequencedMap<String, List<String>> endpoints = new LinkedHashMap<>();
             for (String name : Topology.REGIONS.subList(0, options.topology().clusters())) {
                 // Few processes, but two routers in one region, which take over each other's links.
@@ -72,10 +76,17 @@ final class RegionsRun {
                         options.createCluster(options.work().resolve(name), layout);
                 own.add(name, cluster);
                 endpoints.put(name, cluster.endpoints());
+                connections.put(name, parts.add(new Connections()));
             }
-            own.start();
-            try (RegionWorkload workload = new RegionWorkload(plan, endpoints, recorder)) {
-                own.clusters().forEach((name, cluster) -> watch(name, cluster, connections));
+            if (options.topology().machines()) {
+                machineLinks = Optional.of(new MachineLinks(own, connections));
+                machineLinks.get().start();
+            } else {
+                own.start();
+            }
+            try (RegionWorkload workload =
+                    new RegionWorkload(plan, endpoints, connections, recorder)) {
+                connections.forEach((name, each) -> watch(name, own.cluster(name), each));
                 return judged(own, workload);
             } finally {
                 schedules.forEach(schedule -> schedule.cancel(true));
@@ -153,6 +164,7 @@ final class RegionsRun {
         SequencedMap<String, Verdict> verdicts =
                 LastWriterWins.check(history, workload.readAtRest());
         verdicts.putAll(changed.verdicts());
+        machineLinks.ifPresent(linked -> verdicts.put("region-links", linked.check()));
         for (int i = 0; i < regions.size(); i++) {
             Region region = regions.get(i);
             Checkers.servers(

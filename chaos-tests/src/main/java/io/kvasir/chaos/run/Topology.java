@@ -50,12 +50,12 @@ public record Topology(
 
     /// The command-line options that select it, each after a space.
     String flags() {
-        return hasRegions()
-                ? (stretched ? " --stretched" : " --regions " + clusters)
-                        + " --region-delay "
-                        + delay.toMillis()
-                        + "ms"
-                : zoneDelay.map(range -> " --zone-delay " + range).orElse("")
-                        + (machines ? " --machines" : "");
+        return (hasRegions()
+                        ? (stretched ? " --stretched" : " --regions " + clusters)
+                                + " --region-delay "
+                                + delay.toMillis()
+                                + "ms"
+                        : zoneDelay.map(range -> " --zone-delay " + range).orElse(""))
+                + (machines ? " --machines" : "");
     }
 }

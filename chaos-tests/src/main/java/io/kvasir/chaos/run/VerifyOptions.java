@@ -80,12 +80,15 @@ public record VerifyOptions(
                 && (existing.isPresent()
                         || upgradeFrom.isPresent()
                         || tlsRollout
-                        || topology.hasRegions()
+                        || topology.stretched()
+                        || topology.clusters() > (allFeatures ? 1 : 2)
                         || backend == BackendKind.CONTAINERS)) {
             throw new InvalidArgumentException(
                     (allFeatures ? "all-features" : "machines")
                             + " cannot be combined with --cluster, --upgrade-from,"
-                            + " --tls-rollout, --regions, --stretched or --backend containers");
+                            + " --tls-rollout, --regions"
+                            + (allFeatures ? "" : " 3")
+                            + ", --stretched or --backend containers");
         }
         if (leaderLeases && (existing.isPresent() || upgradeFrom.isPresent())) {
             throw new InvalidArgumentException(
@@ -127,7 +130,9 @@ public record VerifyOptions(
     /// @param initial the cluster level when the run creates its tables
     List<String> features(Level initial) {
         if (topology.clusters() > 1) {
-            return List.of("multi-active global tables");
+            return topology.machines()
+                    ? List.of("multi-active global tables", "kvasir start", "linked regions")
+                    : List.of("multi-active global tables");
         }
         List<String> used = new ArrayList<>(List.of("transactions", "throughput limits", "caches"));
         if (initial.has(Level.INDEXES)) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -41,7 +42,6 @@ public final class RegionWorkload implements AutoCloseable {
     private final String table;
     private final Recorder recorder;
     private final List<Region> regions = new ArrayList<>();
-    private final Connections connections = new Connections();
     private final AtomicLong operations = new AtomicLong();
     private final int clientsPerRegion;
     private final ClientThreads threads;
@@ -50,8 +50,12 @@ public final class RegionWorkload implements AutoCloseable {
             int number, String name, KvasirClient admin, AccessPath path, Recorder probes) {}
 
     /// @param endpoints the routers' gRPC addresses by region
+    /// @param connections by region; they must not switch to TLS later
     public RegionWorkload(
-            WorkloadPlan plan, SequencedMap<String, List<String>> endpoints, Recorder recorder) {
+            WorkloadPlan plan,
+            SequencedMap<String, List<String>> endpoints,
+            Map<String, Connections> connections,
+            Recorder recorder) {
         this.plan = plan;
         this.table = plan.prefix() + "global";
         this.recorder = recorder;
@@ -59,8 +63,10 @@ public final class RegionWorkload implements AutoCloseable {
         this.threads =
                 new ClientThreads(clientsPerRegion * endpoints.size(), plan.operationsPerSecond());
         endpoints.forEach((name, routers) -> {
+            Connections own = Objects.requireNonNull(connections.get(name));
             KvasirClient admin =
-                    KvasirClient.builder().endpoints(routers).timeout(ADMIN_TIMEOUT).build();
+                    own.client(KvasirClient.builder().endpoints(routers).timeout(ADMIN_TIMEOUT))
+                            .get();
             KvasirClient.Builder client =
                     KvasirClient.builder().endpoints(routers).timeout(Workload.TIMEOUT);
             regions.add(
@@ -68,7 +74,7 @@ public final class RegionWorkload implements AutoCloseable {
                             regions.size(),
                             name,
                             admin,
-                            new RouterPath(connections.client(client), recorder),
+                            new RouterPath(own.client(client), recorder),
                             new Recorder()));
         });
     }
@@ -205,6 +211,5 @@ public final class RegionWorkload implements AutoCloseable {
             region.path().close();
             region.admin().close();
         }
-        connections.close();
     }
 }
