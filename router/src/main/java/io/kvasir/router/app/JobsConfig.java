@@ -1,6 +1,6 @@
 package io.kvasir.router.app;
 
-import io.kvasir.router.region.RegionsFile;
+import io.kvasir.router.region.RegionCards;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public record JobsConfig(
     static JobsConfig from(Settings settings) {
         String regions = settings.text("regions", "");
         String address = settings.text("region-address", "");
-        if (!address.isEmpty() && !RegionsFile.isAddress(address)) {
+        if (!address.isEmpty() && !RegionCards.isAddress(address)) {
             throw new SettingsException(
                     "region-address is '" + address + "'; it must be HOST:PORT");
         }

@@ -1,8 +1,6 @@
 package io.kvasir.router.region;
 
 import io.kvasir.model.error.ErrorText;
-import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ExchangeCardsResponse;
 import io.kvasir.proto.internal.v1.RegionCard;
 import io.kvasir.proto.internal.v1.RegionCardsGrpc;
@@ -120,17 +118,24 @@ final class CardExchange implements AutoCloseable {
             ExchangeCardsResponse response = call(link, book.card(link));
             RegionCard card = RegionCards.checked(response.getCard());
             LinkBook.require(card.getRegion().equals(region), "another region has responded");
+            // The leader confirms it, because this router's copy may just be behind.
+            LinkBook.require(
+                    !book.isOverruled(region, response.getStored())
+                            || !store.read().isOverruled(region, response.getStored()),
+                    region
+                            + " has machines or secrets for this region that are not its own, perhaps from a removed machine; link the regions again with a new token");
             // A response must not outlive its link, which a token may have replaced meanwhile.
             UnaryOperator<LinkBook> inform =
                     each ->
                             each.link(region).filter(now -> isSameLink(link, now)).isPresent()
-                                    ? each.informed(card, response.getAcceptedList())
+                                    ? each.informed(
+                                            card, response.getStored().getSecretHashesList())
                                     : each;
             if (!inform.apply(store.copy()).equals(store.copy())) {
                 var _ = store.edit(inform);
             }
             record(region, new Contact("", ErrorText.value(response.getProblem())));
-        } catch (RequestFailedException | InvalidArgumentException e) {
+        } catch (RuntimeException e) {
             record(region, new Contact(String.valueOf(e.getMessage()), ""));
         } finally {
             inFlight.remove(region);
@@ -182,7 +187,7 @@ final class CardExchange implements AutoCloseable {
         Link link = book.link(caller.region()).orElseThrow();
         return ExchangeCardsResponse.newBuilder()
                 .setCard(book.card(link))
-                .addAllAccepted(link.getPeer().getSecretHashesList())
+                .setStored(link.getPeer())
                 .setProblem(contact(caller.region()).outbound)
                 .build();
     }

@@ -160,7 +160,7 @@ record LinkBook(StoredLinks stored) {
         RegionCard known = link.getPeer();
         // Storing a card raises this side's version, so a higher version alone must not count.
         if ((isPending(link) || card.getVersion() > known.getVersion())
-                && !card.toBuilder().setVersion(known.getVersion()).build().equals(known)) {
+                && !haveSameContent(card, known)) {
             next.setPeer(card);
         }
         if (!link.getNextSecret().isEmpty()
@@ -168,6 +168,18 @@ record LinkBook(StoredLinks stored) {
             next.setSecret(link.getNextSecret()).clearNextSecret();
         }
         return with(next);
+    }
+
+    /// Whether a region has stored another card for this cluster, which its own cannot replace.
+    boolean isOverruled(String region, RegionCard held) {
+        return link(region)
+                .map(this::card)
+                .filter(own -> own.getVersion() <= held.getVersion() && !haveSameContent(own, held))
+                .isPresent();
+    }
+
+    private static boolean haveSameContent(RegionCard one, RegionCard other) {
+        return one.toBuilder().setVersion(other.getVersion()).build().equals(other);
     }
 
     /// Stores the secret with which this cluster will present a token. An existing link keeps

@@ -3,10 +3,12 @@ package io.kvasir.router.region;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.RegionCard;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 
 /// The checks of the cards that arrive from other clusters.
-final class RegionCards {
+public final class RegionCards {
     static final int ROUTERS_MAX = 32;
 
     /// The cards of all links must fit into the cluster's secrets.
@@ -23,12 +25,21 @@ final class RegionCards {
         }
     }
 
+    /// Whether the text is a `host:port` for which gRPC can build a channel.
+    public static boolean isAddress(String text) {
+        try {
+            return RegionsFile.isAddress(text) && new URI("//" + text).getHost() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
     static boolean isValid(RegionCard card) {
         return RegionsFile.isName(card.getRegion())
                 && card.getSerializedSize() <= BYTES_MAX
                 && card.getRoutersCount() > 0
                 && card.getRoutersCount() <= ROUTERS_MAX
-                && addresses(card).stream().allMatch(RegionsFile::isAddress);
+                && addresses(card).stream().allMatch(RegionCards::isAddress);
     }
 
     /// Returns a card that can be stored as that of a link.

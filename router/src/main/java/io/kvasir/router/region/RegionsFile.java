@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A parser of the YAML file that maps region names to their routers and credentials.
-public final class RegionsFile {
+final class RegionsFile {
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
     private static final Pattern ADDRESS =
             Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:]+]):([0-9]{1,5})");
@@ -75,7 +75,7 @@ public final class RegionsFile {
         return NAME.matcher(text).matches();
     }
 
-    public static boolean isAddress(String text) {
+    static boolean isAddress(String text) {
         Matcher address = ADDRESS.matcher(text);
         return address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX;
     }

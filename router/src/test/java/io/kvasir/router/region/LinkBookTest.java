@@ -92,6 +92,23 @@ class LinkBookTest {
     }
 
     @Test
+    void noticesACardThatItsOwnCannotReplace() {
+        RegionCard own = us.card(link(us));
+        RegionCard.Builder forged = own.toBuilder().addRouters(RegionCard.Router.newBuilder());
+        assertThat(us.isOverruled("eu", own)).isFalse();
+        assertThat(us.isOverruled("eu", forged.setVersion(own.getVersion() + 1).build())).isTrue();
+        assertThat(us.isOverruled("eu", forged.setVersion(own.getVersion() - 1).build())).isFalse();
+    }
+
+    @Test
+    void rejectsAddressesThatNoRouterCouldDial() {
+        assertThat(List.of("db.example.net:7400", "[fd00::1]:7400"))
+                .allMatch(RegionCards::isAddress);
+        assertThat(List.of("a_b:7400", "[:::]:7400", "db", "db:70000"))
+                .noneMatch(RegionCards::isAddress);
+    }
+
+    @Test
     void tokensEndWithARemovalAndAreNotValidLongBeforeTheirCreation() {
         LinkBook book = RegionTokens.adding(us, StoredLinks.Token.newBuilder(), 3600, NOW);
         assertThat(RegionTokens.valid(onMachine(book, 1), NOW)).hasSize(1);
