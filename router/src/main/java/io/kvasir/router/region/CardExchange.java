@@ -1,6 +1,7 @@
 package io.kvasir.router.region;
 
 import io.kvasir.model.error.ErrorText;
+import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ExchangeCardsResponse;
 import io.kvasir.proto.internal.v1.RegionCard;
 import io.kvasir.proto.internal.v1.RegionCardsGrpc;
@@ -81,7 +82,7 @@ final class CardExchange implements AutoCloseable {
             maintain(book);
             loggedProblem = "";
         } catch (RuntimeException e) {
-            String problem = String.valueOf(e.getMessage());
+            String problem = Errors.of(e).message();
             if (!problem.equals(loggedProblem) && !threads.isShutdown()) {
                 LOG.warn("Cannot update the links to other regions: {}", problem);
             }
@@ -136,7 +137,7 @@ final class CardExchange implements AutoCloseable {
             }
             record(region, new Contact("", ErrorText.value(response.getProblem())));
         } catch (RuntimeException e) {
-            record(region, new Contact(String.valueOf(e.getMessage()), ""));
+            record(region, new Contact(Errors.of(e).message(), ""));
         } finally {
             inFlight.remove(region);
         }

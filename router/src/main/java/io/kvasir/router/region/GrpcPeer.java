@@ -195,6 +195,16 @@ final class GrpcPeer implements Peer, AutoCloseable {
                 || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
     }
 
+    /// Whether a call with an effect has provably reached none of the region's routers.
+    boolean reachedNobody(RequestFailedException failure) {
+        return failure.code() == ErrorCode.UNAVAILABLE
+                && failure.failure().message().startsWith(unreachable());
+    }
+
+    private String unreachable() {
+        return "region " + name + " is unreachable: ";
+    }
+
     /// After a long outage, gRPC would wait up to two minutes before it connects again.
     private void reconnect() {
         long now = System.nanoTime();
@@ -216,9 +226,7 @@ final class GrpcPeer implements Peer, AutoCloseable {
         if (failure == null) {
             return new RequestFailedException(
                     hasEffect && failed.sent() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAVAILABLE,
-                    "region "
-                            + name
-                            + " is unreachable: "
+                    unreachable()
                             + Objects.requireNonNullElse(
                                     Throwables.getRootCause(failed.status()).getMessage(),
                                     "the connection was closed"));

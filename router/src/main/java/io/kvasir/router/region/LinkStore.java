@@ -1,12 +1,12 @@
 package io.kvasir.router.region;
 
-import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Deadline;
 import io.kvasir.jobs.region.Region;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.EnrollmentGrpc;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
@@ -173,11 +173,11 @@ public final class LinkStore {
                         RegionCard.Router.newBuilder()
                                 .setId(self.id)
                                 .setKey(machine.getKey())
-                                .setAddress(address(machine.getAddress().getHost()))
+                                .setAddress(address(MachineAddresses.current(machine).getHost()))
                                 .build());
     }
 
     private String address(String host) {
-        return self.address.orElseGet(() -> HostAndPort.fromParts(host, self.grpcPort).toString());
+        return self.address.orElseGet(() -> MachineAddresses.withPort(host, self.grpcPort));
     }
 }

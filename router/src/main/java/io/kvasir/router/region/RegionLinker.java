@@ -105,8 +105,8 @@ public final class RegionLinker implements AutoCloseable {
         }
         String secret = link.getNextSecret().isEmpty() ? link.getSecret() : link.getNextSecret();
         RegionCard peer;
-        try {
-            peer = present(token, book.card(secret), secret);
+        try (GrpcPeer other = new GrpcPeer(contacts, new LinkCredentials(store.region(), secret))) {
+            peer = present(other, token, book.card(secret), secret.equals(fresh));
         } catch (RequestFailedException e) {
             if (e.code() == ErrorCode.PRECONDITION_FAILED && LinkBook.isPending(link)) {
                 var _ =
@@ -125,27 +125,37 @@ public final class RegionLinker implements AutoCloseable {
         return region;
     }
 
-    private RegionCard present(RegionToken token, RegionCard own, String secret) {
+    /// @param isFirst whether no earlier command can have presented this card
+    /// @throws RequestFailedException with PRECONDITION_FAILED if the other cluster has no link
+    private static RegionCard present(
+            GrpcPeer other, RegionToken token, RegionCard own, boolean isFirst) {
         RegionCard contacts = token.getCard();
         var request = RedeemRegionTokenRequest.newBuilder().setSecret(token.getSecret());
-        try (GrpcPeer peer = new GrpcPeer(contacts, new LinkCredentials(store.region(), secret))) {
-            for (int attempt = 1; ; attempt++) {
-                try {
-                    RegionCard card =
-                            peer.call(
-                                    RegionCardsGrpc.getRedeemRegionTokenMethod(),
-                                    request.setCard(own).build(),
-                                    true);
-                    LinkBook.require(
-                            card.getRegion().equals(contacts.getRegion())
-                                    && card.getCluster() == contacts.getCluster(),
-                            "another region than the token's has responded");
-                    return RegionCards.checked(card);
-                } catch (RequestFailedException e) {
-                    if (!GrpcPeer.isTransient(e) || attempt == contacts.getRoutersCount()) {
-                        throw e;
-                    }
+        boolean wasNeverSent = isFirst;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                RegionCard card =
+                        other.call(
+                                RegionCardsGrpc.getRedeemRegionTokenMethod(),
+                                request.setCard(own).build(),
+                                true);
+                LinkBook.require(
+                        card.getRegion().equals(contacts.getRegion())
+                                && card.getCluster() == contacts.getCluster(),
+                        "another region than the token's has responded");
+                return RegionCards.checked(card);
+            } catch (RequestFailedException e) {
+                wasNeverSent &= other.reachedNobody(e);
+                if (GrpcPeer.isTransient(e) && attempt < contacts.getRoutersCount()) {
+                    continue;
                 }
+                LinkBook.require(
+                        !wasNeverSent,
+                        "%s. The token was not sent; check that this machine reaches %s, or see --region-address of `kvasir start`"
+                                .formatted(
+                                        e.failure().message(),
+                                        String.join(", ", RegionCards.addresses(contacts))));
+                throw e;
             }
         }
     }
