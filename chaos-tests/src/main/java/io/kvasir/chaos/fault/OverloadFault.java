@@ -5,11 +5,13 @@ import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
 import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.PutItem;
 import io.kvasir.client.Scan;
 import io.kvasir.client.ThrottledException;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.NumberValue;
 import io.kvasir.model.item.Item;
@@ -136,9 +138,20 @@ public final class OverloadFault {
                 List<String> wrong = new ArrayList<>(wrongItems(admin.get()));
                 wrong.addAll(elections());
                 recorder.compared(CHECKER, acknowledged.size() + rejected.size(), wrong);
-                admin.get().deleteTable(table);
+                delete(admin.get());
             }
             return "%d acknowledged, %d throttled".formatted(acknowledged.size(), rejected.size());
+        }
+
+        /// A scheduled backup can keep the table from being deleted. It then stays until the end.
+        private void delete(KvasirClient admin) {
+            try {
+                admin.deleteTable(table);
+            } catch (KvasirException e) {
+                if (e.code() != ErrorCode.TABLE_IN_USE) {
+                    throw e;
+                }
+            }
         }
 
         private List<String> wrongItems(KvasirClient client) {

@@ -147,6 +147,11 @@ public final class VerifyRun {
             if (options.topology().machines()) {
                 workload.prepareUsers("{\"users\": {}}");
             }
+            if ((features.isPresent() || options.topology().machines())
+                    && initialLevel.has(Level.MOVING_MACHINES)
+                    && options.unsafe().isEmpty()) {
+                workload.prepareSchedule();
+            }
             features.ifPresent(all ->
                     workload.prepareAllFeatures(
                             all.tenant(), all::scrapeNext, all.host(), all.archive()));

@@ -36,6 +36,7 @@ final class BackupClient implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("workload-backups").unstarted(this::run);
     private final Polling polling;
     private Optional<ExportClient> exports = Optional.empty();
+    private Optional<ScheduleClient> schedule = Optional.empty();
     private String checker = BACKUPS;
     private int round;
 
@@ -55,6 +56,11 @@ final class BackupClient implements AutoCloseable {
     void exportThrough(DynamoDbCaller caller) {
         exports = Optional.of(new ExportClient(caller, polling));
         recorder.compared(EXPORTS, 0, List.of());
+    }
+
+    /// Also checks a backup schedule, which needs `cluster-config`. Called before [#start].
+    void useSchedule() {
+        schedule = Optional.of(new ScheduleClient(tables, client, polling, recorder));
     }
 
     void start() {
@@ -79,6 +85,10 @@ final class BackupClient implements AutoCloseable {
                         "recovery of " + table,
                         () -> client.get().backups().enableRecovery(table, 1));
             }
+            if (schedule.isPresent()) {
+                checker = ScheduleClient.CHECKER;
+                schedule.get().start();
+            }
             do {
                 checker = ++round % 2 == 1 ? BACKUPS : POINTS;
                 if (checker.equals(BACKUPS)) {
@@ -89,7 +99,14 @@ final class BackupClient implements AutoCloseable {
                 for (String table : tables) {
                     delete(copyOf(table));
                 }
+                if (schedule.isPresent()) {
+                    checker = ScheduleClient.CHECKER;
+                    schedule.get().step();
+                }
             } while (round < 2 || !finishing.await(PAUSE_SECONDS, TimeUnit.SECONDS));
+            if (schedule.isPresent()) {
+                restoreScheduled(schedule.get().finish());
+            }
             // Archiving writes, and replicas can be compared only at rest.
             for (String table : tables) {
                 polling.retry(
@@ -153,6 +170,21 @@ final class BackupClient implements AutoCloseable {
                     "the deletion of " + backup.getId(),
                     ErrorCode.BACKUP_NOT_FOUND,
                     () -> client.get().backups().delete(backup.getId()));
+        }
+    }
+
+    private void restoreScheduled(List<Backup> backups) throws InterruptedException {
+        round++;
+        for (Backup backup : backups) {
+            String copy = copyOf(backup.getTable().getName());
+            polling.change(
+                    "a restore of " + backup.getId(),
+                    ErrorCode.TABLE_ALREADY_EXISTS,
+                    () -> client.get().backups().restore(backup.getId(), copy));
+        }
+        checkAccounts("the scheduled backups " + backups.stream().map(Backup::getId).toList());
+        for (String table : tables) {
+            delete(copyOf(table));
         }
     }
 

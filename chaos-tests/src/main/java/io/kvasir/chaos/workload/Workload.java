@@ -208,6 +208,11 @@ public final class Workload implements AutoCloseable {
         optionalSteps.add(rotation);
     }
 
+    /// Adds the checks of a backup schedule. Needs `cluster-config`.
+    public void prepareSchedule() {
+        backups.useSchedule();
+    }
+
     /// Adds the clients of policies, queues, consumer groups, triggers, exports, bulk jobs and
     /// monitoring. Called after [#prepare].
     public void prepareAllFeatures(

@@ -22,38 +22,48 @@ public final class ScheduleHealth {
         List<HealthProblem> found = new ArrayList<>();
         if (status.getMissed().getCount() > 0 || status.getBlocked()) {
             found.add(
-                    warning(
+                    warningUnless(
                             isStrict,
-                            "backup-missed",
-                            (status.getBlocked()
-                                            ? "the backup schedule cannot start"
-                                            : "a scheduled backup is overdue for "
-                                                    + named(status.getMissed()))
-                                    + (status.getError().isEmpty() ? "" : ": " + status.getError()),
-                            "see `kvasir backup schedule` and repair the cause; the cluster keeps retrying"));
+                            HealthReports.degraded(
+                                    "backup-missed",
+                                    (status.getBlocked()
+                                                    ? "the backup schedule cannot start"
+                                                    : "a scheduled backup is overdue for "
+                                                            + named(status.getMissed()))
+                                            + (status.getError().isEmpty()
+                                                    ? ""
+                                                    : ": " + status.getError()),
+                                    "see `kvasir backup schedule` and repair the cause; the cluster keeps retrying")));
         }
         if (status.getDamaged().getCount() > 0) {
             found.add(
-                    warning(
+                    warningUnless(
                             isStrict,
-                            "backup-damaged",
-                            "the archive failed verification for "
-                                    + named(status.getDamaged())
-                                    + ": "
-                                    + status.getFindings(0),
-                            "see `kvasir backup schedule`, check the archive's storage, and remove damaged backups with `kvasir backup delete`"));
+                            HealthReports.degraded(
+                                    "backup-damaged",
+                                    "the archive failed verification for "
+                                            + named(status.getDamaged())
+                                            + ": "
+                                            + status.getFindings(0),
+                                    "see `kvasir backup schedule`, check the archive's storage, and remove damaged backups with `kvasir backup delete`")));
         }
         if (status.getKeptMax() > BACKUPS_MAX) {
             found.add(
-                    warning(
+                    warningUnless(
                             false,
-                            "backups-too-many",
-                            "the schedule keeps up to %d backups, but an archive can list only about %d"
-                                    .formatted(status.getKeptMax(), BACKUPS_MAX),
-                            "keep fewer with `kvasir backup schedule`"));
+                            HealthReports.degraded(
+                                    "backups-too-many",
+                                    "the schedule keeps up to %d backups, but an archive can list only about %d"
+                                            .formatted(status.getKeptMax(), BACKUPS_MAX),
+                                    "keep fewer with `kvasir backup schedule`")));
         }
         if (status.getTables() > 0) {
-            found.add(notice("backup-age", age(status), "`kvasir backup schedule` shows details"));
+            found.add(
+                    notice(
+                            HealthReports.degraded(
+                                    "backup-age",
+                                    age(status),
+                                    "`kvasir backup schedule` shows details")));
         }
         return found;
     }
@@ -93,16 +103,13 @@ public final class ScheduleHealth {
         return HealthReports.named("table", first) + (more > 0 ? " and " + more + " more" : "");
     }
 
-    private static HealthProblem warning(
-            boolean isStrict, String code, String reason, String nextStep) {
+    private static HealthProblem warningUnless(boolean isStrict, HealthProblem problem) {
         return isStrict
-                ? HealthReports.degraded(code, reason, nextStep)
-                : notice(code, "warning: " + reason, nextStep);
+                ? problem
+                : notice(problem.toBuilder().setReason("warning: " + problem.getReason()).build());
     }
 
-    private static HealthProblem notice(String code, String reason, String nextStep) {
-        return HealthReports.degraded(code, reason, nextStep).toBuilder()
-                .setVerdict(Verdict.HEALTHY)
-                .build();
+    private static HealthProblem notice(HealthProblem problem) {
+        return problem.toBuilder().setVerdict(Verdict.HEALTHY).build();
     }
 }

@@ -75,7 +75,7 @@ public record ScheduleReport(
         ScheduleRun run = state.getRun();
         if (!run.getError().isEmpty()
                 && run.getRetries() >= QUIET_RETRIES_MAX
-                && table.createdMs() < run.getStartedMs()
+                && table.createdMs() <= run.getStartedMs()
                 && Timetable.needsBackup(schedule, state, history)) {
             return true;
         }
