@@ -13,6 +13,8 @@ import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.cli.Kvasir;
+import io.kvasir.client.Consistency;
+import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.PutItem;
@@ -20,11 +22,14 @@ import io.kvasir.client.ThrottledException;
 import io.kvasir.launcher.Server;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.router.app.Router;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.file.DirectoryContent;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.settings.Settings;
@@ -47,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -312,6 +318,57 @@ class ClusterConfigIT {
             // Opening both ends releases the readers.
             new RandomAccessFile(key.toFile(), "rw").close();
         }
+    }
+
+    /// Each round gives every setting its next extreme, while the servers run and after a restart.
+    @Test
+    void noExtremeOfASettingBreaksAServer() throws Exception {
+        run("table create Orders -p id");
+        int rounds =
+                Stream.of(ClusterSetting.values())
+                        .mapToInt(each -> each.extremes().size())
+                        .max()
+                        .orElseThrow();
+        for (int round = 0; round < rounds; round++) {
+            var change = ChangeSettingsRequest.newBuilder();
+            for (ClusterSetting each : ClusterSetting.values()) {
+                String value = each.extremes().get(round % each.extremes().size());
+                change.putSet(each.key(), value.replace("file:", "file:" + directory + "/"));
+            }
+            try (KvasirClient client = client("a", OWNER)) {
+                client.admin().changeSettings(change.build());
+                requireServing(client);
+            }
+            stop("b", "a", "node", "cp");
+            start("cp", "node", "a", "b");
+            try (KvasirClient client = client("a", OWNER)) {
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(client.admin().settings().getServersList())
+                                        .filteredOn(each -> each.getProblem().isEmpty())
+                                        .hasSize(4));
+                requireServing(client);
+            }
+        }
+    }
+
+    /// Writes more than the smallest `split-size`, reads it, and makes the control plane act.
+    private static void requireServing(KvasirClient client) {
+        String table = "T" + UUID.randomUUID();
+        client.createTable(table, KeySchema.of("id", KeyType.S));
+        for (int i = 0; i < 4; i++) {
+            Item key = Item.of("id", AttributeValue.of("k" + i));
+            client.put(
+                    PutItem.into(
+                            "Orders", key.with("text", AttributeValue.of("x".repeat(30_000)))));
+            GetItem get = GetItem.from("Orders", key);
+            assertThat(client.get(get.consistency(Consistency.STRONG)).item()).isPresent();
+            // A read that a replica rejects is retried until the timeout.
+            assertTimeoutPreemptively(
+                    TIMEOUT.dividedBy(6), () -> client.get(get.consistency(Consistency.EVENTUAL)));
+        }
+        client.deleteTable(table);
+        assertThat(client.admin().health()).isNotNull();
     }
 
     private void setArchive(KvasirClient client, String name) {

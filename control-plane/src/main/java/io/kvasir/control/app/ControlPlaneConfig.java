@@ -63,8 +63,6 @@ public record ControlPlaneConfig(
         Optional<Settings> overridable) {
     static final int MEMBERS_MAX = 7;
     private static final int ACTIONS_PER_ROUND_MAX = 64;
-    private static final int UNITS_MAX = 1_000_000_000;
-    private static final int MOVES_MAX = 10_000;
 
     /// A control plane's id and advertised addresses, each `host:port`.
     public record Peer(String id, String grpcAddress, String raftAddress) {
@@ -139,7 +137,8 @@ public record ControlPlaneConfig(
                 settings.duration("election-timeout-max", Duration.ofSeconds(2)),
                 elastic(settings),
                 Enforcement.parse(
-                        "setting enforce-capacity", settings.text("enforce-capacity", "off")),
+                        "setting enforce-capacity",
+                        ClusterSetting.ENFORCE_CAPACITY.text(settings, "off")),
                 TlsConfig.forMember(settings),
                 settings.optionalPath("users"),
                 settings.optionalPath("audit-file"),
@@ -154,19 +153,19 @@ public record ControlPlaneConfig(
     private static ElasticLimits elastic(Settings settings) {
         ElasticLimits defaults = ElasticLimits.DEFAULT;
         return new ElasticLimits(
-                settings.flag("automatic-split", defaults.automaticSplit()),
-                settings.flag("automatic-balance", defaults.automaticBalance()),
-                settings.bytes("split-size", defaults.splitBytes()),
-                settings.integer("split-read-units", (int) defaults.splitReadUnits(), 1, UNITS_MAX),
-                settings.integer(
-                        "split-write-units", (int) defaults.splitWriteUnits(), 1, UNITS_MAX),
-                settings.duration("split-settle", defaults.splitSettle()),
-                settings.duration("repair-after", defaults.repairAfter()),
-                settings.integer("moves-max", defaults.movesMax(), 1, MOVES_MAX),
+                ClusterSetting.AUTOMATIC_SPLIT.flag(settings, defaults.automaticSplit()),
+                ClusterSetting.AUTOMATIC_BALANCE.flag(settings, defaults.automaticBalance()),
+                ClusterSetting.SPLIT_SIZE.bytes(settings, defaults.splitBytes()),
+                ClusterSetting.SPLIT_READ_UNITS.integer(settings, (int) defaults.splitReadUnits()),
+                ClusterSetting.SPLIT_WRITE_UNITS.integer(
+                        settings, (int) defaults.splitWriteUnits()),
+                ClusterSetting.SPLIT_SETTLE.duration(settings, defaults.splitSettle()),
+                ClusterSetting.REPAIR_AFTER.duration(settings, defaults.repairAfter()),
+                ClusterSetting.MOVES_MAX.integer(settings, defaults.movesMax()),
                 new MergeLimits(
-                        settings.flag("automatic-merge", defaults.merge().automatic()),
-                        settings.bytes("merge-size", defaults.merge().bytesMax()),
-                        settings.duration("merge-after", defaults.merge().after())));
+                        ClusterSetting.AUTOMATIC_MERGE.flag(settings, defaults.merge().automatic()),
+                        ClusterSetting.MERGE_SIZE.bytes(settings, defaults.merge().bytesMax()),
+                        ClusterSetting.MERGE_AFTER.duration(settings, defaults.merge().after())));
     }
 
     /// Whether the console requires a login.

@@ -166,13 +166,16 @@ public record NodeConfig(
                 Memory.from(settings, Memory.totalDefault(), Runtime.getRuntime().maxMemory()),
                 new Timing(
                         settings.duration("heartbeat", Timing.DEFAULT.heartbeat()),
-                        settings.duration("staleness-max", Timing.DEFAULT.stalenessMax()),
+                        ClusterSetting.STALENESS_MAX.duration(
+                                settings, Timing.DEFAULT.stalenessMax()),
                         settings.duration("election-timeout-min", Timing.DEFAULT.electionMin()),
                         settings.duration("election-timeout-max", Timing.DEFAULT.electionMax()),
-                        settings.duration("scrub-period", Timing.DEFAULT.scrubPeriod()),
-                        SlowRequests.threshold(settings),
-                        settings.flag("leader-leases", false)),
-                settings.bytes("copy-rate", COPY_BYTES_PER_SECOND_DEFAULT),
+                        ClusterSetting.SCRUB_PERIOD.duration(
+                                settings, Timing.DEFAULT.scrubPeriod()),
+                        ClusterSetting.SLOW_REQUEST.duration(
+                                settings, SlowRequests.THRESHOLD_DEFAULT),
+                        ClusterSetting.LEADER_LEASES.flag(settings, false)),
+                ClusterSetting.COPY_RATE.bytes(settings, COPY_BYTES_PER_SECOND_DEFAULT),
                 settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),
                 TracingConfig.forNode(settings),

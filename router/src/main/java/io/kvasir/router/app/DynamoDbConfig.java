@@ -2,6 +2,7 @@ package io.kvasir.router.app;
 
 import io.kvasir.router.dynamodb.operation.Emulation;
 import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.settings.Settings;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,13 +31,13 @@ public record DynamoDbConfig(
     static DynamoDbConfig from(Settings settings) {
         String credentials = settings.text("dynamodb-credentials", "");
         return new DynamoDbConfig(
-                settings.text("dynamodb-region", DEFAULT.region()),
-                settings.text("dynamodb-account", DEFAULT.account()),
+                ClusterSetting.DYNAMODB_REGION.text(settings, DEFAULT.region()),
+                ClusterSetting.DYNAMODB_ACCOUNT.text(settings, DEFAULT.account()),
                 credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)),
                 new Emulation(
                         settings.flag("dynamodb-isolate", false),
                         settings.flag("dynamodb-lenient", false)),
-                settings.flag("strict-arns", DEFAULT.strictArns()));
+                ClusterSetting.STRICT_ARNS.flag(settings, DEFAULT.strictArns()));
     }
 
     TableArn arn() {

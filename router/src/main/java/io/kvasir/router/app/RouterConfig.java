@@ -2,6 +2,7 @@ package io.kvasir.router.app;
 
 import io.kvasir.cache.ReplyCache;
 import io.kvasir.router.grpc.CallDispatcher;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
@@ -113,14 +114,14 @@ public record RouterConfig(
                         QUEUE_DELAY_MAX_DEFAULT,
                         Duration.ZERO,
                         CallDispatcher.DEADLINE_MAX),
-                SlowRequests.threshold(settings),
+                ClusterSetting.SLOW_REQUEST.duration(settings, SlowRequests.THRESHOLD_DEFAULT),
                 settings.duration(
                         "grpc-connection-age",
                         GRPC_CONNECTION_AGE_DEFAULT,
                         Duration.ZERO,
                         GRPC_CONNECTION_AGE_MAX),
                 cacheBytes(settings),
-                settings.flag("strong-index-reads", false),
+                ClusterSetting.STRONG_INDEX_READS.flag(settings, false),
                 DynamoDbConfig.from(settings),
                 SecurityConfig.from(settings),
                 JobsConfig.from(settings),

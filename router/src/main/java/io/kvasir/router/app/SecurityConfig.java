@@ -37,9 +37,10 @@ public record SecurityConfig(
         return new SecurityConfig(
                 TlsConfig.forRouter(settings),
                 settings.optionalPath("users"),
-                settings.choice("audit", AuditLevel.OFF, List.of(AuditLevel.values())),
+                settings.choice(
+                        ClusterSetting.AUDIT.key(), AuditLevel.OFF, List.of(AuditLevel.values())),
                 settings.optionalPath("audit-file"),
-                settings.flag("encrypted-volumes", false),
+                ClusterSetting.ENCRYPTED_VOLUMES.flag(settings, false),
                 ClusterSetting.overridable(settings));
     }
 

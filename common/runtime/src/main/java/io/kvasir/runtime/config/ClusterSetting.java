@@ -2,6 +2,13 @@ package io.kvasir.runtime.config;
 
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.runtime.config.SettingValues.Choice;
+import io.kvasir.runtime.config.SettingValues.Count;
+import io.kvasir.runtime.config.SettingValues.Flag;
+import io.kvasir.runtime.config.SettingValues.Matching;
+import io.kvasir.runtime.config.SettingValues.Parsed;
+import io.kvasir.runtime.config.SettingValues.Size;
+import io.kvasir.runtime.config.SettingValues.Time;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import java.time.Duration;
@@ -10,69 +17,81 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A setting that the cluster can hold. None affects how a server reaches the control plane, and
+/// The declaration of each setting that the cluster can hold: its key, its valid values, when it
+/// takes effect, and on which servers. None affects how a server reaches the control plane, and
 /// each is valid independently of the others.
+///
+/// To add one, declare it here, and read it through this enum where the server builds its
+/// configuration. The commands, the rollout and health then know it, and `ClusterConfigIT` runs a
+/// cluster with its [#extremes].
+///
+/// A server's own value may be outside the cluster's limits where earlier releases allowed that.
 public enum ClusterSetting {
-    ARCHIVES(Type.TEXT, Effect.AT_ONCE, "router"),
-    AUDIT(Type.TEXT, Effect.AT_ONCE, "router"),
-    AUTOMATIC_BALANCE(Type.FLAG, Effect.AT_ONCE, "control-plane"),
-    AUTOMATIC_MERGE(Type.FLAG, Effect.AT_ONCE, "control-plane"),
-    AUTOMATIC_SPLIT(Type.FLAG, Effect.AT_ONCE, "control-plane"),
-    BACKUP_SCHEDULE(Type.TEXT, Effect.AT_ONCE, "router"),
-    COPY_RATE(Type.SIZE, Effect.AT_ONCE, "node"),
-    DYNAMODB_ACCOUNT(Type.ACCOUNT, Effect.AT_RESTART, "router"),
-    DYNAMODB_REGION(Type.REGION, Effect.AT_RESTART, "router"),
-    ENCRYPTED_VOLUMES(Type.FLAG, Effect.AT_RESTART, "router"),
-    ENFORCE_CAPACITY(Type.TEXT, Effect.AT_ONCE, "control-plane"),
-    LEADER_LEASES(Type.FLAG, Effect.AT_RESTART, "node"),
-    MERGE_AFTER(Type.DURATION, Effect.AT_ONCE, "control-plane"),
-    MERGE_SIZE(Type.SIZE, Effect.AT_ONCE, "control-plane"),
-    MOVES_MAX(Type.TEXT, Effect.AT_ONCE, "control-plane"),
-    REPAIR_AFTER(Type.DURATION, Effect.AT_ONCE, "control-plane"),
-    SCRUB_PERIOD(Type.DURATION, Effect.AT_ONCE, "node"),
-    SLOW_REQUEST(Type.DURATION, Effect.AT_ONCE, "router", "node"),
-    SPLIT_READ_UNITS(Type.TEXT, Effect.AT_ONCE, "control-plane"),
-    SPLIT_SETTLE(Type.DURATION, Effect.AT_ONCE, "control-plane"),
-    SPLIT_SIZE(Type.SIZE, Effect.AT_ONCE, "control-plane"),
-    SPLIT_WRITE_UNITS(Type.TEXT, Effect.AT_ONCE, "control-plane"),
-    STALENESS_MAX(Type.DURATION, Effect.AT_RESTART, "node"),
-    STRICT_ARNS(Type.FLAG, Effect.AT_RESTART, "router"),
-    STRONG_INDEX_READS(Type.FLAG, Effect.AT_RESTART, "router");
+    ARCHIVES(new Parsed(List.of(manyArchives(), "a=file:archive")), Effect.AT_ONCE, "router"),
+    AUDIT(new Choice(List.of("all", "writes", "off")), Effect.AT_ONCE, "router"),
+    AUTOMATIC_BALANCE(new Flag(), Effect.AT_ONCE, "control-plane"),
+    AUTOMATIC_MERGE(new Flag(), Effect.AT_ONCE, "control-plane"),
+    AUTOMATIC_SPLIT(new Flag(), Effect.AT_ONCE, "control-plane"),
+    BACKUP_SCHEDULE(
+            new Parsed(List.of("10s=500", "monthly=1,at=23:59", "off")), Effect.AT_ONCE, "router"),
+    COPY_RATE(new Size(), Effect.AT_ONCE, "node"),
+    DYNAMODB_ACCOUNT(
+            new Matching("[0-9]{12}", "12 digits", List.of("0".repeat(12), "9".repeat(12))),
+            Effect.AT_RESTART,
+            "router"),
+    DYNAMODB_REGION(
+            new Matching(
+                    "[a-z][a-z0-9-]{0,31}",
+                    "up to 32 lower-case letters, digits and dashes, such as eu-west-1",
+                    List.of("a" + "-".repeat(31), "a")),
+            Effect.AT_RESTART,
+            "router"),
+    ENCRYPTED_VOLUMES(new Flag(), Effect.AT_RESTART, "router"),
+    ENFORCE_CAPACITY(
+            new Choice(List.of("all", "maximums", "off")), Effect.AT_ONCE, "control-plane"),
+    LEADER_LEASES(new Flag(), Effect.AT_RESTART, "node"),
+    MERGE_AFTER(Time.ANY, Effect.AT_ONCE, "control-plane"),
+    MERGE_SIZE(new Size(), Effect.AT_ONCE, "control-plane"),
+    MOVES_MAX(new Count(1, 10_000), Effect.AT_ONCE, "control-plane"),
+    REPAIR_AFTER(Time.ANY, Effect.AT_ONCE, "control-plane"),
+    SCRUB_PERIOD(Time.ANY, Effect.AT_ONCE, "node"),
+    SLOW_REQUEST(new Time(Duration.ofMinutes(1)), Effect.AT_ONCE, "router", "node"),
+    SPLIT_READ_UNITS(new Count(1, 1_000_000_000), Effect.AT_ONCE, "control-plane"),
+    SPLIT_SETTLE(Time.ANY, Effect.AT_ONCE, "control-plane"),
+    SPLIT_SIZE(new Size(), Effect.AT_ONCE, "control-plane"),
+    SPLIT_WRITE_UNITS(new Count(1, 1_000_000_000), Effect.AT_ONCE, "control-plane"),
+    STALENESS_MAX(Time.ANY, Effect.AT_RESTART, "node"),
+    STRICT_ARNS(new Flag(), Effect.AT_RESTART, "router"),
+    STRONG_INDEX_READS(new Flag(), Effect.AT_RESTART, "router");
 
     private static final int VALUE_CHARS_MAX = 8192;
-    private static final Duration DURATION_MAX = Duration.ofDays(3650);
-
-    /// A smaller size has probably lost its unit.
-    private static final long BYTES_MIN = 64 << 10;
-
-    private static final long BYTES_MAX = 1L << 50;
-
-    private enum Type {
-        TEXT,
-        FLAG,
-        DURATION,
-        SIZE,
-        ACCOUNT,
-        REGION
-    }
 
     private enum Effect {
         AT_ONCE,
         AT_RESTART
     }
 
-    private final Type type;
+    @SuppressWarnings("ImmutableEnumChecker") // Records of immutable values.
+    private final SettingValues values;
+
     private final Effect effect;
 
     @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
     private final List<String> roles;
 
-    ClusterSetting(Type type, Effect effect, String... roles) {
-        this.type = type;
+    ClusterSetting(SettingValues values, Effect effect, String... roles) {
+        this.values = values;
         this.effect = effect;
         this.roles = List.of(roles);
+    }
+
+    private static String manyArchives() {
+        return IntStream.range(0, 50)
+                .mapToObj(i -> "a%d=file:archive/%d".formatted(i, i))
+                .collect(Collectors.joining(","));
     }
 
     /// Reads the setting `cluster-config`.
@@ -117,7 +136,36 @@ public enum ClusterSetting {
         return effect == Effect.AT_RESTART;
     }
 
-    /// Checks the form of a value. Routers and control planes also parse their own settings.
+    /// The outermost valid values, beginning with the one that makes servers do the most work.
+    /// Directories in them are relative.
+    public List<String> extremes() {
+        return values.extremes();
+    }
+
+    public boolean flag(Settings settings, boolean fallback) {
+        return settings.flag(key(), fallback);
+    }
+
+    public int integer(Settings settings, int fallback) {
+        Count range = (Count) values;
+        return settings.integer(key(), fallback, range.min(), range.max());
+    }
+
+    public Duration duration(Settings settings, Duration fallback) {
+        return values.equals(Time.ANY)
+                ? settings.duration(key(), fallback)
+                : settings.duration(key(), fallback, Duration.ZERO, ((Time) values).max());
+    }
+
+    public long bytes(Settings settings, long fallback) {
+        return settings.bytes(key(), fallback);
+    }
+
+    public String text(Settings settings, String fallback) {
+        return settings.text(key(), fallback);
+    }
+
+    /// Checks a value for the cluster. Routers and control planes also parse their own settings.
     ///
     /// @throws InvalidArgumentException if it is invalid
     public void check(String value) {
@@ -130,34 +178,9 @@ public enum ClusterSetting {
                 Settings.load(Optional.empty(), Map.of(), Map.of())
                         .overriddenBy(Map.of(key(), value));
         try {
-            switch (type) {
-                case TEXT -> {}
-                case FLAG -> one.flag(key(), false);
-                case DURATION -> one.duration(key(), Duration.ZERO, Duration.ZERO, DURATION_MAX);
-                case SIZE -> {
-                    long bytes = one.bytes(key(), 0);
-                    require(
-                            bytes >= BYTES_MIN && bytes <= BYTES_MAX,
-                            value,
-                            "from 64KB to 1048576GB");
-                }
-                case ACCOUNT -> require(value.matches("[0-9]{12}"), value, "12 digits");
-                case REGION ->
-                        require(
-                                value.matches("[a-z][a-z0-9-]{0,31}"),
-                                value,
-                                "up to 32 lower-case letters, digits and dashes, such as eu-west-1");
-            }
+            values.check(one, key());
         } catch (SettingsException e) {
             throw new InvalidArgumentException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void require(boolean holds, String value, String rule) {
-        if (!holds) {
-            throw new InvalidArgumentException(
-                    "setting %s is '%s'; it must be %s"
-                            .formatted(key(), ErrorText.value(value), rule));
         }
     }
 }

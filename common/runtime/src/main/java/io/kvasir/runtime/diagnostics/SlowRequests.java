@@ -1,7 +1,6 @@
 package io.kvasir.runtime.diagnostics;
 
 import io.kvasir.proto.internal.v1.SlowRequest;
-import io.kvasir.runtime.settings.Settings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -45,11 +44,6 @@ public final class SlowRequests {
 
     public void setThreshold(Duration threshold) {
         thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
-    }
-
-    public static Duration threshold(Settings settings) {
-        return settings.duration(
-                "slow-request", THRESHOLD_DEFAULT, Duration.ZERO, Duration.ofMinutes(1));
     }
 
     public boolean isSlow(long nanos) {
