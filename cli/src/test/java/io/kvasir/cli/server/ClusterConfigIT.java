@@ -13,7 +13,6 @@ import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.cli.Kvasir;
-import io.kvasir.client.Consistency;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
@@ -322,6 +321,7 @@ class ClusterConfigIT {
 
     /// Each round gives every setting its next extreme, while the servers run and after a restart.
     @Test
+    @Tag("soak")
     void noExtremeOfASettingBreaksAServer() throws Exception {
         run("table create Orders -p id");
         int rounds =
@@ -362,10 +362,9 @@ class ClusterConfigIT {
                     PutItem.into(
                             "Orders", key.with("text", AttributeValue.of("x".repeat(30_000)))));
             GetItem get = GetItem.from("Orders", key);
-            assertThat(client.get(get.consistency(Consistency.STRONG)).item()).isPresent();
-            // A read that a replica rejects is retried until the timeout.
-            assertTimeoutPreemptively(
-                    TIMEOUT.dividedBy(6), () -> client.get(get.consistency(Consistency.EVENTUAL)));
+            assertThat(client.get(get.strong()).item()).isPresent();
+            // Only after all replicas have timed out does a router fall back to a strong read.
+            await().atMost(TIMEOUT).until(() -> client.get(get).info().staleness().isPositive());
         }
         client.deleteTable(table);
         assertThat(client.admin().health()).isNotNull();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// The admission checks for every request: partition, epoch, key range, leadership and staleness.
 /// Waiting never blocks a thread. A failed check throws `RejectedException` or fails the future
@@ -199,10 +200,13 @@ final class Access {
             throw notCaughtUp("the replica is damaged: " + replica.quarantine().get());
         }
         long least = request.getAppliedIndexMin();
-        long bound =
+        long arrivalNanos = nanos.getAsLong();
+        // The setting staleness-max can be shorter than a ReadIndex takes. One that began after the
+        // read arrived must then be enough, as it is for a strong read.
+        LongUnaryOperator bound =
                 request.getStalenessMaxMs() > 0
-                        ? TimeUnit.MILLISECONDS.toNanos(request.getStalenessMaxMs())
-                        : stalenessMaxNanos;
+                        ? _ -> TimeUnit.MILLISECONDS.toNanos(request.getStalenessMaxMs())
+                        : now -> Math.max(stalenessMaxNanos, now - arrivalNanos);
         return replica.applies(least, caller.timeLeftNanos() / 2)
                 .thenCompose(applied -> {
                     if (!applied) {
@@ -215,25 +219,24 @@ final class Access {
                     long timeout = Math.min(caller.timeLeftNanos() / 2, CONFIRM_NANOS_MAX);
                     return staleness(replica, bound, nanos.getAsLong() + timeout);
                 })
-                .thenApply(staleness -> {
-                    if (staleness > bound) {
-                        throw notCaughtUp(
-                                "the replica's staleness may exceed "
-                                        + TimeUnit.NANOSECONDS.toMillis(bound)
-                                        + " ms");
-                    }
-                    return 1 + TimeUnit.NANOSECONDS.toMillis(staleness);
-                });
+                .thenApply(staleness -> 1 + TimeUnit.NANOSECONDS.toMillis(staleness));
     }
 
-    /// The maximum staleness of a read. If it exceeds `bound`, runs a ReadIndex at the leader
-    /// first.
-    private CompletableFuture<Long> staleness(Replica replica, long bound, long untilNanos) {
+    /// The maximum staleness of a read. If it exceeds the bound, runs a ReadIndex at the leader
+    /// first, and fails if that does not help in time.
+    ///
+    /// @param bound returns the allowed staleness at a given time
+    private CompletableFuture<Long> staleness(
+            Replica replica, LongUnaryOperator bound, long untilNanos) {
         long now = nanos.getAsLong();
         long staleness = replica.stalenessNanos(now);
+        long allowed = bound.applyAsLong(now);
         long left = untilNanos - now;
-        if (staleness <= bound || left <= 0) {
+        if (staleness <= allowed) {
             return CompletableFuture.completedFuture(staleness);
+        }
+        if (left <= 0) {
+            throw tooStale(allowed);
         }
         CompletableFuture<Boolean> caughtUp =
                 replica.confirm(now)
@@ -242,10 +245,19 @@ final class Access {
                         .exceptionally(_ -> false);
         return replica.timers()
                 .completeOnTimeout(caughtUp, false, left)
-                .thenCompose(applied ->
-                        applied
-                                ? staleness(replica, bound, untilNanos)
-                                : CompletableFuture.completedFuture(staleness));
+                .thenCompose(applied -> {
+                    if (!applied) {
+                        throw tooStale(allowed);
+                    }
+                    return staleness(replica, bound, untilNanos);
+                });
+    }
+
+    private static RejectedException tooStale(long boundNanos) {
+        return notCaughtUp(
+                "the replica's staleness may exceed "
+                        + TimeUnit.NANOSECONDS.toMillis(boundNanos)
+                        + " ms");
     }
 
     private static RejectedException notCaughtUp(String message) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class AppliedSettingsTest {
     private record Config(String audit, String archives, boolean strictArns) {}
@@ -83,6 +84,9 @@ class AppliedSettingsTest {
         "leader-leases, yes",
         "repair-after, 9999999h",
         "split-size, 10",
+        "moves-max, 0",
+        "slow-request, 61s",
+        "enforce-capacity, some",
         "dynamodb-account, 1",
         "dynamodb-region, a:b"
     })
@@ -90,6 +94,12 @@ class AppliedSettingsTest {
         assertThatThrownBy(() -> ClusterSetting.named(key).check(value))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContaining(key);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void acceptsTheExtremesOf(ClusterSetting setting) {
+        assertThat(setting.extremes()).hasSizeGreaterThan(1).allSatisfy(setting::check);
     }
 
     @Test
