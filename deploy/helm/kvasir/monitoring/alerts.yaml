@@ -142,6 +142,20 @@ groups:
         annotations:
           summary: "The latest restorable time of {{ $labels.table }} is {{ $value | humanizeDuration }} ago."
           runbook_url: docs/MONITORING.md#kvasirrecoverylagging
+      - alert: KvasirBackupMissed
+        expr: max by (job, namespace) (kvasir_backup_restorable_age_seconds{job=~".*kvasir.*"}) and max by (job, namespace) (kvasir_backup_missed_tables{job=~".*kvasir.*"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled backup is overdue. The newest restorable state is up to {{ $value | humanizeDuration }} old."
+          runbook_url: docs/MONITORING.md#kvasirbackupmissed
+      - alert: KvasirBackupDamaged
+        expr: max by (job, namespace) (kvasir_backup_damaged_tables{job=~".*kvasir.*"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archived objects of {{ $value }} tables have failed verification."
+          runbook_url: docs/MONITORING.md#kvasirbackupdamaged
       - alert: KvasirRegionLagging
         expr: max by (job, namespace, table, region) (kvasir_region_lag_seconds{job=~".*kvasir.*"}) > 60
         for: 5m

@@ -22,7 +22,7 @@ final class ConfigChanges {
         try {
             state.requireLevel(Level.CLUSTER_CONFIG, "Users and settings in the cluster");
             if (change.request().getSettings().containsValues("backup-schedule")) {
-                state.requireLevel(Level.MOVING_MACHINES, "Backup schedules");
+                state.requireLevel(Level.BACKUP_SCHEDULES, "Backup schedules");
             }
             if (change.request().hasSecrets()) {
                 state.requireLevel(Level.CLUSTER_SECRETS, "Secrets in the cluster");

@@ -1,6 +1,7 @@
 package io.kvasir.router.app;
 
 import com.google.common.hash.Hashing;
+import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import java.util.Set;
@@ -25,6 +26,9 @@ final class ComparedRouterSettings {
                                 .map(ComparedRouterSettings::archive)
                                 .toList())
                 .share("audit", config.security().audit())
+                .share(
+                        "backup-schedule",
+                        config.jobs().backupSchedule().map(Schedule::toString).orElse(Schedule.OFF))
                 .share("dynamodb-account", dynamodb.account())
                 .share(
                         "dynamodb-credentials",

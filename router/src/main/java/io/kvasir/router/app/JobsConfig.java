@@ -1,5 +1,7 @@
 package io.kvasir.router.app;
 
+import io.kvasir.jobs.schedule.Schedule;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.router.region.RegionCards;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
@@ -10,12 +12,16 @@ import java.util.Optional;
 /// The settings of backups, exports, imports and global tables.
 ///
 /// @param archives each as `NAME=LOCATION`; the first is the default
+/// @param backupSchedule empty if it is off
 /// @param regions the file that lists the other regions
 /// @param regionAddress the `host:port` at which linked regions reach the gRPC port
 public record JobsConfig(
-        List<String> archives, Optional<Path> regions, Optional<String> regionAddress) {
+        List<String> archives,
+        Optional<Schedule> backupSchedule,
+        Optional<Path> regions,
+        Optional<String> regionAddress) {
     public static final JobsConfig NONE =
-            new JobsConfig(List.of(), Optional.empty(), Optional.empty());
+            new JobsConfig(List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public JobsConfig {
         archives = List.copyOf(archives);
@@ -30,7 +36,16 @@ public record JobsConfig(
         }
         return new JobsConfig(
                 settings.list("archives", List.of()),
+                schedule(settings),
                 regions.isEmpty() ? Optional.empty() : Optional.of(Path.of(regions)),
                 Optional.of(address).filter(given -> !given.isEmpty()));
+    }
+
+    private static Optional<Schedule> schedule(Settings settings) {
+        try {
+            return Schedule.parse(settings.text("backup-schedule", Schedule.OFF));
+        } catch (InvalidArgumentException e) {
+            throw new SettingsException(String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -156,9 +156,9 @@ final class ScheduleWatcher {
         if (context.stores().isEmpty()) {
             return "a router has no archive; see `kvasir backup setup --help`";
         }
-        return job.isEmpty() && !context.jobs().supports(Level.MOVING_MACHINES)
+        return job.isEmpty() && !context.jobs().supports(Level.BACKUP_SCHEDULES)
                 ? "it needs cluster level "
-                        + Level.MOVING_MACHINES
+                        + Level.BACKUP_SCHEDULES
                         + "; upgrade all servers and finalize the upgrade"
                 : "";
     }

@@ -100,6 +100,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The member list holds a join secret, which the removal of a machine revokes.
     public static final Level JOIN_SECRET = MOVING_MACHINES;
 
+    /// The cluster holds a backup schedule, and routers run its jobs.
+    public static final Level BACKUP_SCHEDULES = MOVING_MACHINES;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = MOVING_MACHINES;
 
