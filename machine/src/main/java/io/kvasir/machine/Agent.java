@@ -10,6 +10,7 @@ import io.kvasir.proto.internal.v1.MemberUpdate;
 import io.kvasir.proto.internal.v1.RefreshRequest;
 import io.kvasir.proto.internal.v1.StoredRegistry;
 import io.kvasir.routing.ControlPlaneCalls;
+import io.kvasir.runtime.port.CallBackPorts;
 import io.kvasir.runtime.tls.MemberTls;
 import io.kvasir.runtime.tls.PortConnections;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - *Starting* ([#catchUp]): before any server runs, it asks up to seven peers for their lists.
 ///   The machine does not start if it was removed, or if its peers run a recovered control plane
-///   and its own has no leader.
+///   and its own has no leader. The peers then call it back ([Presence]).
 /// - *Following the leader* ([#refresh], every second): it takes the leader's list, and a new
 ///   certificate whenever the leader issues one.
 /// - *Without a leader*: it asks the peers again in each round, and keeps its certificate.
@@ -49,6 +51,7 @@ import org.slf4j.LoggerFactory;
 ///   responded have reached its version.
 /// - A list from another recovery of the cluster is never taken, not even from a leader. That needs
 ///   an operator's command.
+/// - No list replaces a newer location of a member, not even the leader's.
 /// - A new list takes effect before it is stored, so a full disk does not keep a removed key
 ///   trusted.
 /// - A certificate that is valid by this machine's clock is never replaced by one that is not.
@@ -66,6 +69,9 @@ final class Agent implements AutoCloseable {
     private final String signingRequest;
     private final ControlPlaneCalls leader;
     private final AgentPort port;
+    private final MachineSettings settings;
+    private final Sightings sightings;
+    private final Presence presence;
     private Members members;
     private String certificate;
 
@@ -82,18 +88,24 @@ final class Agent implements AutoCloseable {
             PortConnections connections)
             throws IOException {
         this.directory = directory;
+        this.settings = settings;
         this.tls = tls;
         self = directory.self();
         members = new Members(directory.members());
         signingRequest = directory.text(MachineDirectory.REQUEST);
         certificate = directory.text(MachineDirectory.CERTIFICATE);
         tls.admit(members.keys());
-        leader = new ControlPlaneCalls(List.of(settings.local(Port.AGENT)), tls.credentials());
+        tls.setOwnHost(settings.localHost());
+        ByteString incarnation = CallBackPorts.newIncarnation();
+        sightings = new Sightings(directory, tls);
+        presence = new Presence(directory, settings, tls, sightings, incarnation);
+        leader = new ControlPlaneCalls(List.of(settings.ownAgent()), tls.credentials());
         port =
                 new AgentPort(
                         new InetSocketAddress(settings.bind(), settings.port(Port.AGENT)),
                         tls,
-                        members,
+                        sightings,
+                        incarnation,
                         leader,
                         connections);
     }
@@ -110,8 +122,9 @@ final class Agent implements AutoCloseable {
     /// Catches up with the peers before any server starts.
     ///
     /// @throws InvalidArgumentException if the machine may not run
-    void catchUp() {
-        List<Members> peers = members.ofPeers(self.getKey(), tls);
+    void catchUp() throws IOException {
+        Map<Peer, Members> responses = members.responses(self.getKey(), settings.seeds(), tls);
+        List<Members> peers = Members.oldestFirst(responses.values());
         Optional<Members> rival = peers.stream().filter(members::isContestedBy).findAny();
         if (rival.isPresent() && !members.hasLeader(tls)) {
             throw members.conflictWith(rival.get());
@@ -123,10 +136,14 @@ final class Agent implements AutoCloseable {
                             + " was removed from its cluster; to join again, empty "
                             + directory.path());
         }
+        presence.arrive(responses.keySet());
     }
 
     /// @return whether the leader has responded
     boolean refresh() {
+        if (!sightings.members().equals(members)) {
+            adopt(members);
+        }
         try {
             MemberUpdate update =
                     leader.repeat(EnrollmentGrpc.getRefreshMethod(), request(), LEADER_TIMEOUT);
@@ -136,6 +153,7 @@ final class Agent implements AutoCloseable {
                         "The leader and this machine disagree about a recovery; see `kvasir machine recover --help`");
                 return false;
             }
+            sightings.addLevel(update.getLevel());
             if (update.hasMembers() && adopt(next)) {
                 confirmed = next.version();
             }
@@ -163,6 +181,9 @@ final class Agent implements AutoCloseable {
                         .setVersion(confirmed)
                         .setCertificate(certificate)
                         .setSigningRequest(signingRequest);
+        self().filter(Machine::hasLocation)
+                .map(Machine::getLocation)
+                .ifPresent(request::setLocation);
         if (directory.has(MachineDirectory.SEED)) {
             request.setSeed(StoredRegistry.parseFrom(directory.bytes(MachineDirectory.SEED)));
         }
@@ -182,7 +203,8 @@ final class Agent implements AutoCloseable {
     /// Applies a list even if the disk is full. A removed machine keeps its files as they are.
     ///
     /// @return whether the list is stored
-    private boolean adopt(Members next) {
+    private boolean adopt(Members list) {
+        Members next = sightings.replace(list);
         members = next;
         confirmed = 0;
         if (self().isEmpty()) {
@@ -230,6 +252,7 @@ final class Agent implements AutoCloseable {
 
     @Override
     public void close() {
+        presence.close();
         port.close();
         leader.close();
     }

@@ -1,5 +1,6 @@
 package io.kvasir.machine;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -22,8 +23,14 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.LeaderTrailer;
 import io.kvasir.proto.internal.v1.AdmitRequest;
+import io.kvasir.proto.internal.v1.AnnounceRequest;
+import io.kvasir.proto.internal.v1.AnnounceResponse;
+import io.kvasir.proto.internal.v1.CallBackRequest;
+import io.kvasir.proto.internal.v1.CallBackResponse;
 import io.kvasir.proto.internal.v1.EnrollmentGrpc;
+import io.kvasir.proto.internal.v1.GetIncarnationRequest;
 import io.kvasir.proto.internal.v1.GetMembersRequest;
+import io.kvasir.proto.internal.v1.Incarnation;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc;
 import io.kvasir.proto.internal.v1.MemberList;
@@ -37,15 +44,18 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The agent's gRPC server. It forwards joins to the leader, gives peers the member list, and
-/// redirects all other calls to the control planes, like a follower.
+/// The agent's gRPC server. It forwards joins to the leader, gives peers the member list, calls
+/// them back, takes their announcements, and redirects all other calls to the control planes, like
+/// a follower.
 final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
         implements ServerInterceptor, AutoCloseable {
     private static final Context.Key<Attributes> CONNECTION = Context.key("connection");
@@ -55,6 +65,9 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
     private static final long CONNECTION_SECONDS_MAX = 60;
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
+    private final MemberTls tls;
+    private final Sightings sightings;
+    private final ByteString incarnation;
     private final ControlPlaneCalls leader;
     private final PortConnections connections;
     private final Semaphore joins = new Semaphore(JOINS_MAX);
@@ -71,14 +84,18 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
     AgentPort(
             InetSocketAddress address,
             MemberTls tls,
-            Members members,
+            Sightings sightings,
+            ByteString incarnation,
             ControlPlaneCalls leader,
             PortConnections connections)
             throws IOException {
+        this.tls = tls;
+        this.sightings = sightings;
+        this.incarnation = incarnation;
         this.leader = leader;
         this.connections = connections;
         material = tls.material();
-        publish(members);
+        publish(sightings.members());
         ServerCredentials credentials =
                 TlsServerCredentials.newBuilder()
                         .keyManager(probes.keyManager(material))
@@ -158,12 +175,50 @@ final class AgentPort extends MachineAgentGrpc.MachineAgentImplBase
         }
         reply.onNext(
                 Fleet.isMember(caller.get())
-                        ? members.list()
+                        ? members.withLocations(sightings.members().locations()).list()
                         : MemberList.newBuilder()
                                 .setVersion(members.version())
                                 .setRecovery(members.list().getRecovery())
                                 .addMachines(caller.get())
                                 .build());
+        reply.onCompleted();
+    }
+
+    @Override
+    public void getIncarnation(GetIncarnationRequest request, StreamObserver<Incarnation> reply) {
+        respondToMember(reply, _ -> Incarnation.newBuilder().setId(incarnation).build());
+    }
+
+    @Override
+    public void callBack(CallBackRequest request, StreamObserver<CallBackResponse> reply) {
+        respondToMember(
+                reply,
+                caller -> CallBack.run(caller, request, tls).setAges(sightings.ages()).build());
+    }
+
+    @Override
+    public void announce(AnnounceRequest request, StreamObserver<AnnounceResponse> reply) {
+        respondToMember(
+                reply,
+                caller -> {
+                    sightings.addLocations(Map.of(caller.getId(), request.getLocation()));
+                    sightings.addAge(caller.getId(), request.getAge());
+                    return AnnounceResponse.newBuilder()
+                            .putAllLocations(sightings.members().locations())
+                            .setAges(sightings.ages())
+                            .build();
+                });
+    }
+
+    /// @param response receives the caller, with its newest location
+    private <R> void respondToMember(StreamObserver<R> reply, Function<Machine, R> response) {
+        Optional<Machine> caller =
+                caller().flatMap(each -> sightings.members().withKey(each.getKey()));
+        if (caller.isEmpty()) {
+            reply.onError(Status.UNAUTHENTICATED.asException());
+            return;
+        }
+        reply.onNext(response.apply(caller.get()));
         reply.onCompleted();
     }
 

@@ -1,5 +1,6 @@
 package io.kvasir.machine;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
@@ -7,6 +8,7 @@ import io.kvasir.certificates.SigningRequests;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.control.state.Registry;
+import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailure;
@@ -20,6 +22,7 @@ import io.kvasir.proto.internal.v1.MemberUpdate;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
+import io.kvasir.runtime.port.CallBackPorts;
 import io.kvasir.runtime.tls.PinnedKeys;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -30,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,14 +104,23 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
     private void join(JoinToken token) throws IOException, InterruptedException {
         directory.write(MachineDirectory.JOINING, "");
         directory.delete(MachineDirectory.SEED);
-        MemberUpdate admitted =
-                admission(
-                        token,
-                        AdmitRequest.newBuilder()
-                                .setSecret(token.getSecret())
-                                .setAddress(settings.address())
-                                .setLevel(Level.OF_BUILD.value())
-                                .setSigningRequest(signingRequest()));
+        ByteString incarnation = CallBackPorts.newIncarnation();
+        List<Integer> ports =
+                Stream.of(Port.CONTROL, Port.CONTROL_RAFT, Port.STORAGE, Port.RAFT, Port.AGENT)
+                        .map(settings::port)
+                        .toList();
+        AdmitRequest.Builder request =
+                AdmitRequest.newBuilder()
+                        .setIncarnation(incarnation)
+                        .setStoragePort(settings.port(Port.STORAGE))
+                        .setSecret(token.getSecret())
+                        .setAddress(settings.address())
+                        .setLevel(Level.OF_BUILD.value())
+                        .setSigningRequest(signingRequest());
+        MemberUpdate admitted;
+        try (var _ = CallBackPorts.open(settings.bind(), ports, incarnation)) {
+            admitted = admission(token, request);
+        }
         MemberList members = admitted.getMembers();
         if (members.getCluster() != token.getCluster()
                 || !JoinTokens.authority(members).equals(token.getAuthority())) {

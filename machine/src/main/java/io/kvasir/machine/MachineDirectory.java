@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.files.DurableFiles;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.tls.TlsFiles;
@@ -50,6 +51,13 @@ public record MachineDirectory(Path path) {
     /// A marker file that a join writes first. If the join is interrupted, a later start without a
     /// token fails instead of creating a separate cluster.
     static final String JOINING = "joining";
+
+    /// The host of a move that the operator has requested, until the member list has it. A restart
+    /// in between needs no `--host`.
+    static final String MOVING = "moving";
+
+    /// The file with the age of this directory, and those that the other members have announced.
+    static final String AGES = "ages";
 
     static final String OWNER = "owner.key";
 
@@ -104,16 +112,21 @@ public record MachineDirectory(Path path) {
                     path
                             + " links to the missing "
                             + Files.readSymbolicLink(path)
-                            + "; mount its disk, or delete the link");
+                            + "; mount its disk. Without the link, this would be a new machine without data");
         }
         Files.createDirectories(path);
         List<String> others = namesWithData();
+        if (!has(MEMBERS) && has(KEY) && has(NODE)) {
+            throw new InvalidArgumentException(
+                    path
+                            + " has a machine's data, but no file `members`; copy that from another member");
+        }
         if (!has(MEMBERS) && !others.isEmpty()) {
             throw new InvalidArgumentException(
                     path
                             + " has other data ("
                             + others.getFirst()
-                            + ") and no file `members`; use an empty --data directory");
+                            + ") and no file `members`; pass another directory as --data");
         }
         String owner = Files.getOwner(has(MEMBERS) ? file(KEY) : path).getName();
         if (has(MEMBERS)
@@ -230,9 +243,18 @@ public record MachineDirectory(Path path) {
         }
     }
 
+    /// Stores a member list, but keeps the locations that are newer in the stored one.
     void store(MemberList members) throws IOException {
         write(AUTHORITIES, String.join("", members.getAuthoritiesList()));
-        write(MEMBERS, members.toByteArray());
+        write(MEMBERS, new Members(members).withLocations(storedLocations()).list().toByteArray());
+    }
+
+    private Map<String, Location> storedLocations() {
+        try {
+            return new Members(members()).locations();
+        } catch (InvalidArgumentException missingOrCorrupt) {
+            return Map.of();
+        }
     }
 
     public boolean isMember() {

@@ -3,6 +3,7 @@ package io.kvasir.machine;
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.node.app.NodeConfig;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAddress;
@@ -11,6 +12,7 @@ import io.kvasir.router.app.RouterConfig;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.MemberTls;
 import io.kvasir.runtime.tls.TlsConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,7 +33,9 @@ import java.util.stream.Stream;
 /// remembers them for later starts.
 public final class MachineSettings {
     private static final String ANY = "0.0.0.0";
+    private static final String ANY_IPV6 = "::";
     private static final String LOOPBACK = "127.0.0.1";
+    private static final int SEEDS_MAX = 16;
 
     /// The servers' settings that `start` decides, or that would weaken its security.
     private static final Pattern RESERVED =
@@ -64,8 +68,13 @@ public final class MachineSettings {
     private final Map<String, String> given;
     private final Settings own;
 
-    private MachineSettings(MachineDirectory directory, Map<String, String> given) {
+    /// Whether the operator has named the host for this start, or for a move that is unfinished.
+    private final boolean isHostRequested;
+
+    private MachineSettings(
+            MachineDirectory directory, Map<String, String> given, boolean isHostRequested) {
         this.directory = directory;
+        this.isHostRequested = isHostRequested;
         this.given = given;
         own = Settings.load(Optional.empty(), Map.of(), given);
     }
@@ -79,7 +88,7 @@ public final class MachineSettings {
                         Map.of());
         Map<String, String> given = new TreeMap<>();
         file.givenKeys().forEach(key -> given.put(key, file.text(key, "")));
-        return new MachineSettings(directory, given);
+        return new MachineSettings(directory, given, false);
     }
 
     /// Combines the stored settings with new ones, and checks them all.
@@ -95,12 +104,20 @@ public final class MachineSettings {
             given.put("host", HostAddress.find(token));
         }
         CustomCertificate.resolvePaths(given);
-        MachineSettings settings = new MachineSettings(directory, given);
+        given.computeIfPresent("host", (_, host) -> HostAddress.canonical(host));
+        given.computeIfPresent("bind", (_, bind) -> HostAddress.canonical(bind));
+        boolean isRequested =
+                !flags.getOrDefault("host", "").isEmpty()
+                        || (directory.has(MachineDirectory.MOVING)
+                                && directory
+                                        .text(MachineDirectory.MOVING)
+                                        .equals(given.get("host")));
+        MachineSettings settings = new MachineSettings(directory, given, isRequested);
         settings.requireKnown();
         CustomCertificate.requireValidIfNew(
                 stored(directory).customCertificate(), settings.customCertificate());
         if (directory.has(MachineDirectory.MEMBERS)) {
-            settings.requireUnchanged(flags);
+            settings.requireFitForMember(flags);
         } else {
             settings.requireUsableHost(token);
         }
@@ -111,6 +128,7 @@ public final class MachineSettings {
     private void requireKnown() {
         Stream.of(Port.values()).forEach(this::port);
         var _ = certificateLifetime();
+        var _ = seeds();
         Settings node = node("machine");
         Settings router = router("machine");
         Settings controlPlane =
@@ -134,11 +152,11 @@ public final class MachineSettings {
         }
     }
 
-    private void requireUnchanged(Map<String, String> flags) throws IOException {
-        MachineAddress known = directory.self().getAddress();
-        if (!known.equals(address())) {
+    private void requireFitForMember(Map<String, String> flags) throws IOException {
+        MachineAddress known = MachineAddresses.current(directory.self());
+        if (!known.toBuilder().setHost(host()).build().equals(address())) {
             throw new SettingsException(
-                    "the cluster knows this machine as {%s}; to change that, remove it and join again"
+                    "the cluster knows this machine as {%s}; to change a port, remove it and join again"
                             .formatted(
                                     known.toString()
                                             .strip()
@@ -150,22 +168,60 @@ public final class MachineSettings {
                         != directory.members().getCertificateSeconds()) {
             throw new SettingsException("certificate-lifetime applies only to a new cluster");
         }
-        if (!given.containsKey("bind")) {
+        requireRequestedIfMoved(directory.self());
+        if (isMove()) {
+            requireValidHost();
+        }
+        if (given.containsKey("bind")) {
+            return;
+        }
+        if (isNewHost()) {
+            HostAddress.requireOwn(host());
+        } else {
             HostAddress.requireStillOwn(host());
         }
     }
 
-    private void requireUsableHost(Optional<JoinToken> token) throws SocketException {
+    /// A detected or remembered host never starts a move, because a copy of the directory has those
+    /// too.
+    void requireRequestedIfMoved(Machine self) {
+        String known = MachineAddresses.current(self).getHost();
+        if (!known.equals(host()) && !isHostRequested) {
+            throw new SettingsException(
+                    "the cluster knows %s at %s, not at %s; if this is that machine and no copy of it, start it with its address as --host"
+                            .formatted(self.getId(), known, host()));
+        }
+    }
+
+    /// Whether the directory is a member's, and its list or its last start has another host.
+    boolean isMove() {
+        return directory.isMember()
+                && (isNewHost()
+                        || !MachineAddresses.current(directory.self()).getHost().equals(host()));
+    }
+
+    private boolean isNewHost() {
+        return !stored(directory).given.getOrDefault("host", host()).equals(host());
+    }
+
+    private void requireValidHost() {
         if (!host().matches(Admissions.HOST)) {
             throw new SettingsException(
                     "--host is '"
                             + host()
-                            + "'; it must be a DNS name or an IPv4 address, without a port");
+                            + "'; it must be a DNS name or an IP address, without a port or a zone");
         }
+        new MemberSigner().requireHosts(List.of(host()));
+    }
+
+    private void requireUsableHost(Optional<JoinToken> token) throws SocketException {
+        requireValidHost();
         if (!given.containsKey("bind")) {
             HostAddress.requireOwn(host());
         }
-        String other = token.map(each -> HostAddress.host(each.getContacts(0))).orElse(host());
+        String other =
+                token.map(each -> MachineAddresses.host(each.getContacts(0).getAddress()))
+                        .orElse(host());
         if (HostAddress.isLoopback(other) != HostAddress.isLoopback(host())) {
             throw new SettingsException(
                     "the hosts "
@@ -183,15 +239,29 @@ public final class MachineSettings {
                     bound.add(new ServerSocket()).bind(new InetSocketAddress(bind(), port(each)));
                 } catch (SocketException e) {
                     throw new IOException(
-                            "cannot listen on %s:%d, the --%s"
-                                    .formatted(bind(), port(each), each.setting()),
+                            "cannot listen on %s, the --%s"
+                                    .formatted(
+                                            MachineAddresses.withPort(bind(), port(each)),
+                                            each.setting()),
                             e);
                 }
             }
         }
     }
 
+    /// Stores the settings, unless they are those of a move, which may still be rejected.
     void store() throws IOException {
+        if (!isMove()) {
+            write();
+        }
+    }
+
+    void storeMove() throws IOException {
+        directory.write(MachineDirectory.MOVING, host());
+        write();
+    }
+
+    private void write() throws IOException {
         StringBuilder yaml = new StringBuilder();
         given.forEach((key, value) -> yaml.append(key + ": '" + value.replace("'", "''") + "'\n"));
         directory.write(MachineDirectory.FLAGS, yaml.toString());
@@ -211,7 +281,30 @@ public final class MachineSettings {
 
     /// The `host:port` at which this machine reaches one of its own ports.
     String local(Port port) {
-        return (bind().equals(ANY) ? LOOPBACK : host()) + ":" + port(port);
+        return MachineAddresses.withPort(localHost(), port(port));
+    }
+
+    String localHost() {
+        return bind().equals(ANY) || bind().equals(ANY_IPV6) ? LOOPBACK : host();
+    }
+
+    /// The address of this machine's agent for channels that the address book resolves.
+    String ownAgent() {
+        return MachineAddresses.withPort(MemberTls.OWN_HOST, port(Port.AGENT));
+    }
+
+    /// The `host:port` of agents at which to look for members that have moved.
+    List<String> seeds() {
+        List<String> seeds = own.list("seeds", List.of());
+        if (seeds.size() > SEEDS_MAX) {
+            throw new SettingsException(
+                    "--seeds has " + seeds.size() + " addresses; the limit is " + SEEDS_MAX);
+        }
+        return seeds.stream().map(each -> HostAddress.seed(each, port(Port.AGENT))).toList();
+    }
+
+    boolean holdsLevel() {
+        return own.flag("hold-level", false);
     }
 
     TlsFiles customCertificate() {
@@ -237,7 +330,17 @@ public final class MachineSettings {
     }
 
     Settings node(String id) {
-        return server(id, Map.of("bind", bind(), "data", directory.node()));
+        // The node advertises the machine's name, which its Raft groups have stored.
+        String name = directory.isMember() ? directory.self().getAddress().getHost() : host();
+        return server(
+                id,
+                Map.of(
+                        "host",
+                        MachineAddresses.bracketed(name),
+                        "bind",
+                        MachineAddresses.bracketed(bind()),
+                        "data",
+                        directory.node()));
     }
 
     Settings router(String id) {
@@ -245,7 +348,7 @@ public final class MachineSettings {
                 id,
                 Map.of(
                         "host",
-                        bind(),
+                        MachineAddresses.bracketed(bind()),
                         "client-tls",
                         "require",
                         "map-cache",
@@ -259,7 +362,7 @@ public final class MachineSettings {
                 self.getId(),
                 Map.of(
                         "host",
-                        bind(),
+                        MachineAddresses.bracketed(bind()),
                         "grpc-port",
                         port(Port.CONTROL),
                         "raft-port",
@@ -279,7 +382,7 @@ public final class MachineSettings {
         return "%s@%s:%d/%2$s:%d"
                 .formatted(
                         machine.getId(),
-                        at.getHost(),
+                        MachineAddresses.bracketed(at.getHost()),
                         at.getControlPort(),
                         at.getControlRaftPort());
     }
@@ -291,7 +394,7 @@ public final class MachineSettings {
         values.putIfAbsent("strict-arns", "true");
         values.putIfAbsent("console-table-changes", "true");
         values.put("id", id);
-        values.put("control-planes", local(Port.AGENT));
+        values.put("control-planes", ownAgent());
         values.put("cluster-config", "true");
         values.put("tls", "require");
         values.put("tls-certificate", directory.file(MachineDirectory.CERTIFICATE).toString());

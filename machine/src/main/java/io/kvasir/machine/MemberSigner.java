@@ -6,6 +6,7 @@ import io.kvasir.certificates.SigningRequests;
 import io.kvasir.control.machine.Signer;
 import io.kvasir.control.state.Registry;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
@@ -72,7 +73,7 @@ final class MemberSigner implements Signer {
 
     private static List<String> hosts(MemberList members, Machine machine) {
         return Stream.of(
-                        List.of(machine.getAddress().getHost()),
+                        List.of(MachineAddresses.current(machine).getHost()),
                         CertificateAuthority.LOOPBACK,
                         members.getSharedNamesList())
                 .flatMap(List::stream)

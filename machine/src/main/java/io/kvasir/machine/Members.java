@@ -1,28 +1,31 @@
 package io.kvasir.machine;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
+import io.grpc.StatusOr;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.EnrollmentGrpc;
 import io.kvasir.proto.internal.v1.GetMembersRequest;
+import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.RefreshRequest;
 import io.kvasir.routing.ControlPlaneCalls;
-import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.tls.MemberTls;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Queries of a member list, and the search for a newer one among the peers.
 record Members(MemberList list) {
@@ -48,6 +51,7 @@ record Members(MemberList list) {
 
     /// Whether a leader of this list's control plane responds.
     boolean hasLeader(MemberTls tls) {
+        tls.setAddresses(list);
         try (ControlPlaneCalls calls =
                 new ControlPlaneCalls(controlPlaneAddresses(), tls.credentials())) {
             return isRelatedTo(
@@ -95,51 +99,90 @@ record Members(MemberList list) {
     List<String> controlPlaneAddresses() {
         return controlPlanes().stream()
                 .map(Machine::getAddress)
-                .map(at -> at.getHost() + ":" + at.getControlPort())
+                .map(at -> MachineAddresses.withPort(at.getHost(), at.getControlPort()))
                 .toList();
+    }
+
+    /// The locations of the members that have one, by id.
+    Map<String, Location> locations() {
+        return current().stream()
+                .filter(Machine::hasLocation)
+                .collect(Collectors.toMap(Machine::getId, Machine::getLocation));
+    }
+
+    /// This list, with those of the locations that are newer than its own.
+    Members withLocations(Map<String, Location> locations) {
+        MemberList.Builder next = list.toBuilder();
+        for (Machine.Builder each : next.getMachinesBuilderList()) {
+            Location other = locations.getOrDefault(each.getId(), each.getLocation());
+            if (MachineAddresses.isNewer(other, each.getLocation())) {
+                each.setLocation(other);
+            }
+        }
+        return new Members(next.build());
+    }
+
+    private List<Machine> others(ByteString self) {
+        return current().stream().filter(each -> !each.getKey().equals(self)).toList();
+    }
+
+    /// A random choice of other members.
+    List<Peer> somePeers(ByteString self, int countMax) {
+        List<Machine> peers = new ArrayList<>(others(self));
+        Collections.shuffle(peers);
+        return peers.stream().limit(countMax).map(Peer::of).toList();
+    }
+
+    /// The addresses as peers, at each of which any other member may respond.
+    List<Peer> atSeeds(ByteString self, List<String> seeds) {
+        List<ByteString> keys = others(self).stream().map(Machine::getKey).toList();
+        return keys.isEmpty() ? List.of() : seeds.stream().map(at -> new Peer(at, keys)).toList();
+    }
+
+    /// The lists of some other members, and of those at the seeds.
+    Map<Peer, Members> responses(ByteString self, List<String> seeds, MemberTls tls) {
+        return Peer.callAll(
+                Stream.concat(
+                                somePeers(self, PEERS_ASKED_MAX).stream(),
+                                atSeeds(self, seeds).stream())
+                        .distinct()
+                        .toList(),
+                tls,
+                TIMEOUT,
+                Members::fetch);
     }
 
     /// The lists of some other members, oldest first.
     List<Members> ofPeers(ByteString self, MemberTls tls) {
-        List<Machine> peers = new ArrayList<>(current());
-        peers.removeIf(each -> each.getKey().equals(self));
-        Collections.shuffle(peers);
-        var calls =
-                peers.stream()
-                        .limit(PEERS_ASKED_MAX)
-                        .map(each ->
-                                CompletableFuture.supplyAsync(
-                                        () -> ask(each, tls), Thread::startVirtualThread))
-                        .toList();
-        return calls.stream()
-                .flatMap(call -> call.join().stream())
-                .sorted(Comparator.comparingLong(Members::version))
-                .toList();
+        return oldestFirst(responses(self, List.of(), tls).values());
+    }
+
+    static List<Members> oldestFirst(Collection<Members> lists) {
+        return lists.stream().sorted(Comparator.comparingLong(Members::version)).toList();
     }
 
     static Optional<Members> ask(Machine peer, MemberTls tls) {
-        ManagedChannel channel =
-                RoutingCore.channel(Admissions.agent(peer.getAddress()), tls.credentials()).build();
-        try {
-            return Optional.of(
-                    new Members(
-                            MachineAgentGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(TIMEOUT)
-                                    .getMembers(GetMembersRequest.getDefaultInstance())));
-        } catch (StatusRuntimeException silent) {
-            return Optional.empty();
-        } finally {
-            channel.shutdownNow();
-        }
+        return Optional.of(Peer.of(peer).call(tls, TIMEOUT, Members::fetch))
+                .filter(StatusOr::hasValue)
+                .map(StatusOr::getValue);
+    }
+
+    private static Members fetch(MachineAgentGrpc.MachineAgentBlockingStub agent) {
+        return new Members(agent.getMembers(GetMembersRequest.getDefaultInstance()));
     }
 
     /// Returns the newest list whose version more than half of the responding peers have reached,
-    /// or this list if that is not newer. Peers with a list from another recovery are ignored.
+    /// or this list if that is not newer. Peers with a list from another recovery are ignored. The
+    /// result has the newest locations of all.
     ///
     /// @param peers their lists, oldest first
     Members updatedFrom(List<Members> peers) {
         List<Members> related = peers.stream().filter(this::isRelatedTo).toList();
         Members median = related.isEmpty() ? this : related.get((related.size() - 1) / 2);
-        return median.version() > version() ? median : this;
+        Members next = median.version() > version() ? median.withLocations(locations()) : this;
+        for (Members each : related) {
+            next = next.withLocations(each.locations());
+        }
+        return next;
     }
 }

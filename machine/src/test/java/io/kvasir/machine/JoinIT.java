@@ -219,10 +219,10 @@ class JoinIT {
     }
 
     @Test
-    void aMemberKeepsItsAddress() throws Exception {
+    void aMemberKeepsItsPortsAndItsAddressIsTaken() throws Exception {
         assertThatThrownBy(() ->
                         MachineSettings.resolve(
-                                founder, Map.of("host", "127.0.0.2"), Optional.empty()))
+                                founder, Map.of("raft-port", "1"), Optional.empty()))
                 .hasMessageContaining("remove it and join again");
         FirstStart member = newMachine(Duration.ZERO);
         member.run(Optional.of(token(60)));

@@ -3,6 +3,7 @@ package io.kvasir.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.control.machine.Admissions;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
 import io.kvasir.proto.tls.Role;
@@ -39,6 +40,8 @@ class MachineRulesTest {
         "agent-port,0,from 1 to 65535",
         "host,0.0.0.0,others reach",
         "host,a:1,without a port",
+        "host,fe80::1%lo,or a zone",
+        "seeds,a:0,HOST:AGENT_PORT",
         "host,192.0.2.1,not an address of this machine"
     })
     void rejectsABadSetting(String key, String value, String message) {
@@ -96,6 +99,30 @@ class MachineRulesTest {
         directory.publishEndpoint("127.0.0.1:7000");
 
         assertThat(directory.endpoint()).contains("127.0.0.1:7000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1,n1:7700",
+        "10.0.0.1:9,10.0.0.1:9",
+        "FD00:0::1,[fd00::1]:7700",
+        "[fd00::1],[fd00::1]:7700",
+        "[fd00::1]:9,[fd00::1]:9",
+        "::ffff:10.0.0.1,10.0.0.1:7700"
+    })
+    void readsSeedsInEveryForm(String given, String address) {
+        assertThat(HostAddress.seed(given, 7700)).isEqualTo(address).matches(Admissions.ADDRESS);
+    }
+
+    @Test
+    void aMoveNeedsTheHostAsAnOption() throws Exception {
+        MachineDirectory directory = new MachineDirectory(path);
+        directory.write(MachineDirectory.FLAGS, "host: 192.0.2.1");
+        new FirstStart(directory, MachineSettings.stored(directory), InstantSource.system())
+                .run(Optional.empty());
+        directory.write(MachineDirectory.FLAGS, "host: 127.0.0.1");
+        assertThatThrownBy(() -> MachineSettings.resolve(directory, Map.of(), Optional.empty()))
+                .hasMessageContainingAll("at 192.0.2.1, not at 127.0.0.1", "--host");
     }
 
     @Test

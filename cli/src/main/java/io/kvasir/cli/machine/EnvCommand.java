@@ -8,6 +8,7 @@ import io.kvasir.machine.CustomCertificate;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.runtime.lifecycle.Polling;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public final class EnvCommand implements Callable<Integer> {
         Optional<String> custom = CustomCertificate.name(directory);
         String url =
                 "https://"
-                        + custom.orElse(host)
+                        + MachineAddresses.bracketed(custom.orElse(host))
                         + ":"
                         + settings.port(MachineSettings.Port.DYNAMODB);
         Optional<Path> authority =

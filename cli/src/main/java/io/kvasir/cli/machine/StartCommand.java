@@ -17,6 +17,7 @@ import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.machine.RunningMachine;
 import io.kvasir.machine.TakeOverRestart;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class StartCommand implements Callable<Integer> {
             paramLabel = "ADDRESS",
             defaultValue = "${env:KVASIR_HOST}",
             description =
-                    "The name or address at which other machines reach this one. It cannot change later (default: detected).")
+                    "The name or address at which other machines reach this one. A new one moves the machine (default: detected).")
     private @Nullable String host;
 
     @Option(
@@ -234,7 +235,7 @@ public final class StartCommand implements Callable<Integer> {
 """,
                         id,
                         directory.path(),
-                        settings.host(),
+                        MachineAddresses.bracketed(settings.host()),
                         settings.port(Port.DYNAMODB),
                         settings.port(Port.GRPC),
                         join.isEmpty() ? "TOKEN" : join,

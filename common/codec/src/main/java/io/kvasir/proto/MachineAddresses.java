@@ -1,5 +1,6 @@
 package io.kvasir.proto;
 
+import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAddress;
 
@@ -13,6 +14,14 @@ public final class MachineAddresses {
         return machine.hasLocation()
                 ? machine.getAddress().toBuilder().setHost(machine.getLocation().getHost()).build()
                 : machine.getAddress();
+    }
+
+    /// Whether a location replaces another. A crash can leave two with the same number of moves,
+    /// and all machines must then choose the same.
+    public static boolean isNewer(Location location, Location other) {
+        return location.getMoves() == other.getMoves()
+                ? location.getHost().compareTo(other.getHost()) > 0
+                : location.getMoves() > other.getMoves();
     }
 
     /// The form of a host in front of a port or in a URL, such as `[fd00::1]`.

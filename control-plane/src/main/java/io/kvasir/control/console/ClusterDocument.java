@@ -132,7 +132,11 @@ record ClusterDocument(
         return Json.object()
                 .put("id", each.node().id().value())
                 .put("zone", each.node().zone())
-                .put("address", each.node().storageAddress())
+                .put(
+                        "address",
+                        snapshot.state()
+                                .registry()
+                                .shown(each.node().id().value(), each.node().storageAddress()))
                 .put("health", each.health().name().toLowerCase(Locale.ROOT))
                 .put("draining", snapshot.state().draining().contains(each.node().id()))
                 .putIf(snapshot.maintenanceEnd(each.node().id()).isPresent(), "maintenance", true)

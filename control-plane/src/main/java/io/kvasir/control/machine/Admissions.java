@@ -5,7 +5,9 @@ import io.kvasir.control.state.Registry;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.AdmitRequest;
+import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MachineAddress;
 import io.kvasir.proto.internal.v1.MemberList;
@@ -18,8 +20,14 @@ import java.util.stream.IntStream;
 
 /// The rules for adding a machine whose token is valid.
 public final class Admissions {
-    /// A regular expression for a machine's DNS name or IPv4 address.
-    public static final String HOST = "[A-Za-z0-9.-]{1,253}";
+    private static final String NAME = "[A-Za-z0-9.-]{1,253}";
+    private static final String IPV6 = "[0-9a-f]{0,4}:[0-9a-f]{0,4}:[0-9a-f:]{0,35}";
+
+    /// A regular expression for a machine's DNS name or IP address.
+    public static final String HOST = "(?:" + NAME + "|" + IPV6 + ")";
+
+    /// A regular expression for a `host:port`.
+    public static final String ADDRESS = "(?:" + NAME + "|\\[" + IPV6 + "]):\\d{1,5}";
 
     /// The registry must fit into one log entry.
     private static final int MACHINES_MAX = 500;
@@ -50,11 +58,11 @@ public final class Admissions {
                     Fleet.isActive(known.get()),
                     id + " was removed; move its data directory away, and join again with a token");
             require(
-                    known.get().getAddress().equals(address),
+                    MachineAddresses.current(known.get()).equals(address),
                     "an earlier attempt joined as "
                             + id
                             + " at "
-                            + agent(known.get().getAddress())
+                            + agent(MachineAddresses.current(known.get()))
                             + "; use the same host and ports");
             return fleet.registry();
         }
@@ -65,7 +73,7 @@ public final class Admissions {
         require(members.size() < MACHINES_MAX, "the limit is " + MACHINES_MAX + " machines");
         for (Machine each : members) {
             require(
-                    !agent(each.getAddress()).equalsIgnoreCase(agent(address)),
+                    !agent(MachineAddresses.current(each)).equalsIgnoreCase(agent(address)),
                     "%s has the address %s; if this machine replaces it, first run `kvasir machine remove %1$s`"
                             .formatted(each.getId(), agent(address)));
         }
@@ -98,6 +106,10 @@ public final class Admissions {
                 Level.ofWire(request.getLevel()).has(level),
                 "the cluster is at level " + level + "; upgrade this machine");
         require(
+                !address.getHost().contains(":") || level.has(Level.MOVING_MACHINES),
+                "an IPv6 host needs cluster level %s; finish the upgrade first"
+                        .formatted(Level.MOVING_MACHINES));
+        require(
                 address.getHost().matches(HOST)
                         && IntStream.of(
                                         address.getAgentPort(),
@@ -105,18 +117,40 @@ public final class Admissions {
                                         address.getControlRaftPort(),
                                         address.getRaftPort())
                                 .allMatch(port -> port > 0 && port <= PORT_MAX),
-                "the host must be a DNS name or an IPv4 address, with ports from 1 to " + PORT_MAX);
+                "the host must be a DNS name or an IP address, with ports from 1 to " + PORT_MAX);
     }
 
-    /// Appends a machine under a new id.
+    /// Appends a machine under a new id. Its address becomes its name, unless that host is the name
+    /// of a member that has moved away.
     public static Machine.Builder add(
             MemberList.Builder members, MachineAddress address, ByteString key) {
         members.setMachinesMade(members.getMachinesMade() + 1);
-        return members.addMachinesBuilder()
-                .setId("machine-" + members.getMachinesMade())
-                .setAddress(address)
-                .setKey(key)
-                .setState(MachineStatus.State.ACTIVE);
+        boolean isNameTaken =
+                members.getMachinesList().stream()
+                        .filter(each -> Fleet.isMember(each) && each.hasLocation())
+                        .anyMatch(each ->
+                                each.getAddress().getHost().equalsIgnoreCase(address.getHost()));
+        Machine.Builder added =
+                members.addMachinesBuilder()
+                        .setId("machine-" + members.getMachinesMade())
+                        .setAddress(address)
+                        .setKey(key)
+                        .setState(MachineStatus.State.ACTIVE);
+        if (isNameTaken) {
+            added.getAddressBuilder().setHost(added.getId() + ".invalid");
+            added.getLocationBuilder().setHost(address.getHost()).setMoves(1);
+        }
+        return added;
+    }
+
+    /// The registry with the location that a member has reported, if that is newer.
+    public static Registry locating(Fleet fleet, String id, Location location) {
+        Registry registry = fleet.registry();
+        return registry.machine(id)
+                .filter(each -> MachineAddresses.isNewer(location, each.getLocation()))
+                .filter(_ -> fleet.snapshot().state().level().has(Level.MOVING_MACHINES))
+                .map(each -> registry.with(each.toBuilder().setLocation(location)))
+                .orElse(registry);
     }
 
     public static Optional<Machine> withKey(MemberList members, ByteString key) {
@@ -127,7 +161,7 @@ public final class Admissions {
 
     /// The `host:port` of a machine's agent.
     public static String agent(MachineAddress address) {
-        return address.getHost() + ":" + address.getAgentPort();
+        return MachineAddresses.withPort(address.getHost(), address.getAgentPort());
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -12,6 +12,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
@@ -203,7 +204,7 @@ public record Fleet(
     public MachineStatus.Builder status(Machine machine) {
         return MachineStatus.newBuilder()
                 .setId(machine.getId())
-                .setHost(machine.getAddress().getHost())
+                .setHost(MachineAddresses.current(machine).getHost())
                 .setState(machine.getState())
                 .setAlive(isAlive(machine))
                 .setVoter(votes(machine))

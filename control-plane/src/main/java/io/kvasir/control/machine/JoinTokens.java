@@ -6,6 +6,7 @@ import io.kvasir.control.state.Registry;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
@@ -86,7 +87,7 @@ public final class JoinTokens {
                 .limit(CONTACTS_MAX)
                 .forEach(each ->
                         token.addContactsBuilder()
-                                .setAddress(Admissions.agent(each.getAddress()))
+                                .setAddress(Admissions.agent(MachineAddresses.current(each)))
                                 .setKey(each.getKey()));
         return PREFIX
                 + Base64.getUrlEncoder()
@@ -109,8 +110,7 @@ public final class JoinTokens {
             if (token.getSecret().size() == SECRET_BYTES
                     && token.getContactsCount() > 0
                     && token.getContactsList().stream()
-                            .allMatch(each ->
-                                    each.getAddress().matches(Admissions.HOST + ":\\d{1,5}"))) {
+                            .allMatch(each -> each.getAddress().matches(Admissions.ADDRESS))) {
                 return token;
             }
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {

@@ -13,6 +13,7 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LevelUpgrade;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.control.state.Registry;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
@@ -177,7 +178,10 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
             ControlPlaneMember.Builder status =
                     ControlPlaneMember.newBuilder()
                             .setId(member.getKey())
-                            .setAddress(member.getValue())
+                            .setAddress(
+                                    snapshot.state()
+                                            .registry()
+                                            .shown(member.getKey(), member.getValue()))
                             .setLeader(leader.isPresent() && leader.get().equals(member.getKey()));
             tls.controlPlane(member.getKey()).ifPresent(status::setTls);
             wire.addControlPlanes(status);
@@ -198,10 +202,18 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
         return wire.build();
     }
 
+    private static io.kvasir.proto.v1.Node shown(Registry registry, Node node) {
+        String id = node.id().value();
+        return ClusterCodec.toWire(node).toBuilder()
+                .setStorageAddress(registry.shown(id, node.storageAddress()))
+                .setRaftAddress(registry.shown(id, node.raftAddress()))
+                .build();
+    }
+
     private NodeStatus nodeStatus(ClusterSnapshot snapshot, Node node) {
         NodeStatus.Builder wire =
                 NodeStatus.newBuilder()
-                        .setNode(ClusterCodec.toWire(node))
+                        .setNode(shown(snapshot.state().registry(), node))
                         .setAlive(snapshot.health(node.id()) == NodeHealth.ALIVE)
                         .setDraining(snapshot.state().draining().contains(node.id()))
                         .setLastHeartbeatAgeMs(-1);

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.Fleet;
+import io.kvasir.control.machine.JoinCallBacks;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.control.machine.ListedAdmissions;
 import io.kvasir.control.machine.Signer;
@@ -51,6 +52,7 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
     private final LeaderGate gate;
     private final CommandLog commands;
     private final Optional<Signer> signer;
+    private final JoinCallBacks callBacks = new JoinCallBacks();
     private final SecureRandom random = new SecureRandom();
 
     /// The last version for which each machine needed no update.
@@ -158,15 +160,18 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
                     }
                     signer().requireHosts(List.of(request.getAddress().getHost()));
                     ByteString key = signer().keyOf(signingRequest);
-                    return isListed
-                            ? ListedAdmissions.admitting(now, request, key, time(now))
-                            : Admissions.admitting(now, request, key, time(now));
+                    Registry next =
+                            isListed
+                                    ? ListedAdmissions.admitting(now, request, key, time(now))
+                                    : Admissions.admitting(now, request, key, time(now));
+                    callBacks.require(request);
+                    return next;
                 });
         Machine machine = member(after, signingRequest);
         LOG.info(
                 "{} has joined at {}, from {}",
                 machine.getId(),
-                Admissions.agent(machine.getAddress()),
+                Admissions.agent(request.getAddress()),
                 request.getSource());
         return MemberUpdate.newBuilder()
                 .setMembers(after.registry().members())
@@ -179,9 +184,14 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         if (request.hasSeed()) {
             seed(request);
         }
-        Fleet now = current();
+        Fleet now =
+                request.hasLocation()
+                        ? change(at ->
+                                Admissions.locating(at, request.getId(), request.getLocation()))
+                        : current();
         MemberList members = now.registry().members();
-        MemberUpdate.Builder update = MemberUpdate.newBuilder();
+        MemberUpdate.Builder update =
+                MemberUpdate.newBuilder().setLevel(now.snapshot().state().level().value());
         if (request.getVersion() != members.getVersion()) {
             update.setMembers(members);
         }

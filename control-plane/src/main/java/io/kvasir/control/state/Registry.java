@@ -2,6 +2,7 @@ package io.kvasir.control.state;
 
 import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
@@ -37,6 +38,17 @@ public record Registry(StoredRegistry stored) {
 
     public Optional<Machine> machine(String id) {
         return machines().stream().filter(each -> each.getId().equals(id)).findFirst();
+    }
+
+    /// The `host:port` to show for one of a server's addresses, which is only a name if its machine
+    /// has moved.
+    public String shown(String id, String address) {
+        return machine(id)
+                .filter(each -> each.hasLocation() && !address.isEmpty())
+                .map(each ->
+                        MachineAddresses.withPort(
+                                each.getLocation().getHost(), MachineAddresses.port(address)))
+                .orElse(address);
     }
 
     /// Whether a node may receive replicas. With a replication factor of 1, only the machine that

@@ -1,0 +1,318 @@
+package io.kvasir.machine;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.MachineAddresses;
+import io.kvasir.proto.internal.v1.AnnounceRequest;
+import io.kvasir.proto.internal.v1.AnnounceResponse;
+import io.kvasir.proto.internal.v1.CallBackRequest;
+import io.kvasir.proto.internal.v1.CallBackResponse;
+import io.kvasir.proto.internal.v1.Location;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.runtime.lifecycle.ProcessEnd;
+import io.kvasir.runtime.port.CallBackPorts;
+import io.kvasir.runtime.tls.MemberTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The proof that this process is the member whose directory it has, and the announcement of where
+/// it is (decision 56).
+///
+/// A machine that has moved and a copy of its directory look alike: both have the key, and a new
+/// address. But a copy would vote a second time in the member's name, or has forgotten what the
+/// member has acknowledged since. Only the peers can tell them apart. They can call the old
+/// address, and they know the directory's *age*, a counter that rises while the member runs.
+///
+/// - *Arriving* ([#arrive]): no server runs yet. The peers that respond call the machine back.
+/// - *Unconfirmed*: no peer has responded. The servers run, because somebody has to be first, and
+///   the machine asks for a call-back every second.
+/// - *Confirmed*: a peer has reached this process, or it is the only voter. Every five seconds it
+///   raises its age, announces that and its location, and learns those of the others.
+///
+/// Invariants:
+///
+/// - Only a confirmed machine changes its age or its location. A copy therefore cannot catch up by
+///   trying again, and cannot draw the peers away from its original.
+/// - An age is stored before it is announced, so no crash makes a directory look old.
+/// - The options of a move are stored only once the move has passed these checks.
+///
+/// Example: a directory is copied at age 700, and its machine runs until age 710. The copy starts
+/// with a new `--host`. Nothing responds at the old address, but a peer has seen age 710, so the
+/// copy exits. The original's disk would pass, and its peers would connect to the new host.
+final class Presence implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+    private static final Duration UNCONFIRMED_PERIOD = Duration.ofSeconds(1);
+    private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CALL_BACK_TIMEOUT = Duration.ofSeconds(12);
+    private static final int ANNOUNCED_TO_MAX = 3;
+
+    private final MachineDirectory directory;
+    private final MachineSettings settings;
+    private final MemberTls tls;
+    private final Sightings sightings;
+    private final ByteString incarnation;
+    private final Machine self;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread loop = Thread.ofPlatform().name("presence").daemon().unstarted(this::run);
+
+    /// The age on this directory's disk. That in the sightings may be another directory's.
+    private long age;
+
+    /// Whether the directory last ran at another host, even if the peers know this one already.
+    private boolean isMove;
+
+    private boolean isConfirmed;
+
+    private String loggedProblem = "";
+
+    Presence(
+            MachineDirectory directory,
+            MachineSettings settings,
+            MemberTls tls,
+            Sightings sightings,
+            ByteString incarnation) {
+        this.directory = directory;
+        this.settings = settings;
+        this.tls = tls;
+        this.sightings = sightings;
+        this.incarnation = incarnation;
+        self = directory.self();
+        age = sightings.age(self.getId());
+    }
+
+    /// This machine with the newest location that is known of it.
+    private Machine known() {
+        return sightings.members().withKey(self.getKey()).orElse(self);
+    }
+
+    private String knownHost() {
+        return MachineAddresses.current(known()).getHost();
+    }
+
+    private boolean isMoving() {
+        return !knownHost().equals(settings.host());
+    }
+
+    /// Has the peers call this machine back, and then keeps announcing it. Its agent port must be
+    /// open, and its other ports free.
+    ///
+    /// @param peers those that have just responded
+    /// @throws InvalidArgumentException if this process may not act as the member
+    /// @throws IOException if no peer reaches it, which a later start may find repaired
+    void arrive(Collection<Peer> peers) throws IOException {
+        settings.requireRequestedIfMoved(known());
+        isMove = settings.isMove();
+        if (isMoving() && Peer.of(known()).identify(tls, incarnation) == Peer.Process.OTHER) {
+            throw runsElsewhere(Peer.of(known()).address());
+        }
+        List<Integer> ports =
+                Stream.of(Port.CONTROL, Port.CONTROL_RAFT, Port.STORAGE, Port.RAFT)
+                        .map(settings::port)
+                        .toList();
+        Map<Peer, CallBackResponse> findings;
+        try (var _ = CallBackPorts.open(settings.bind(), ports, incarnation)) {
+            findings = callBack(peers, ports);
+            if (!findings.isEmpty() && !isReached(findings)) {
+                // One slow moment of either machine must not end the start.
+                findings = callBack(findings.keySet(), ports);
+            }
+        }
+        if (isMoving()) {
+            requireLevel();
+        }
+        if (!findings.isEmpty() && !isReached(findings)) {
+            throw new IOException(unreachable(findings));
+        }
+        if (isMove) {
+            settings.storeMove();
+        }
+        if (!findings.isEmpty() || isOnlyVoter()) {
+            confirm(findings.keySet());
+        }
+        loop.start();
+    }
+
+    /// @throws InvalidArgumentException if a peer finds that this is a copy
+    private Map<Peer, CallBackResponse> callBack(Collection<Peer> peers, List<Integer> ports) {
+        CallBackRequest request =
+                CallBackRequest.newBuilder()
+                        .setHost(settings.host())
+                        .setIncarnation(incarnation)
+                        .addAllPorts(ports)
+                        .build();
+        Map<Peer, CallBackResponse> findings =
+                Peer.callAll(peers, tls, CALL_BACK_TIMEOUT, agent -> agent.callBack(request));
+        for (CallBackResponse each : findings.values()) {
+            if (!each.getOtherProcess().isEmpty()) {
+                throw runsElsewhere(each.getOtherProcess());
+            }
+            sightings.addAges(each.getAges());
+        }
+        if ((isMove || isMoving()) && sightings.age(self.getId()) > age) {
+            throw new InvalidArgumentException(
+                    "%s is an old copy: %s has run since, at %s. Start that machine's own directory. If it is lost, run `kvasir machine remove %2$s` on a member, and join this machine as a new one"
+                            .formatted(directory.path(), self.getId(), knownHost()));
+        }
+        return findings;
+    }
+
+    private static boolean isReached(Map<Peer, CallBackResponse> findings) {
+        return findings.values().stream().anyMatch(each -> each.getUnreachableCount() == 0);
+    }
+
+    private String unreachable(Map<Peer, CallBackResponse> findings) {
+        var first = findings.entrySet().iterator().next();
+        return CallBackPorts.advice(
+                "the member at " + first.getKey().address(),
+                settings.host(),
+                first.getValue().getUnreachableList());
+    }
+
+    private InvalidArgumentException runsElsewhere(String address) {
+        return new InvalidArgumentException(
+                "%s already runs at %s, so %s is a copy of its directory. To add this machine to the cluster, join it with a token and another --data directory"
+                        .formatted(self.getId(), address, directory.path()));
+    }
+
+    /// A machine without peers may have lost its address before it could start to raise the level.
+    private void requireLevel() {
+        if (!sightings.level().has(Level.MOVING_MACHINES)
+                && (sightings.members().current().size() > 1 || settings.holdsLevel())) {
+            throw new InvalidArgumentException(
+                    "a machine can move only at cluster level %s; start it with --host %s, and finish the upgrade of all machines first (docs/OPERATIONS.md#upgrade-and-roll-back)"
+                            .formatted(Level.MOVING_MACHINES, knownHost()));
+        }
+    }
+
+    private boolean isOnlyVoter() {
+        return sightings.members().controlPlanes().equals(List.of(known()));
+    }
+
+    private void confirm(Collection<Peer> witnesses) {
+        if (isMoving()) {
+            LOG.info("{} has moved from {} to {}", self.getId(), knownHost(), settings.host());
+            Location moved =
+                    Location.newBuilder()
+                            .setHost(settings.host())
+                            .setMoves(known().getLocation().getMoves() + 1)
+                            .build();
+            sightings.addLocations(Map.of(self.getId(), moved));
+        }
+        if (sightings.age(self.getId()) > age) {
+            LOG.warn(
+                    "{} is older than the members have seen it, and may lack writes that it has acknowledged",
+                    directory.path());
+        }
+        isConfirmed = true;
+        grow();
+        announce(witnesses);
+    }
+
+    /// On a full disk, the directory keeps its age.
+    private void grow() {
+        long next = sightings.age(self.getId()) + 1;
+        try {
+            directory.write(
+                    MachineDirectory.AGES,
+                    sightings.ages().toBuilder().putById(self.getId(), next).build().toByteArray());
+            age = next;
+            sightings.addAge(self.getId(), next);
+            if (directory.has(MachineDirectory.MOVING)
+                    && directory.self().getLocation().equals(known().getLocation())) {
+                directory.delete(MachineDirectory.MOVING);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            warn("Cannot store the directory's age: " + e);
+        }
+    }
+
+    /// @return the number of peers that have responded
+    private int announce(Collection<Peer> peers) {
+        AnnounceRequest request =
+                AnnounceRequest.newBuilder().setLocation(known().getLocation()).setAge(age).build();
+        Collection<AnnounceResponse> responses =
+                Peer.callAll(peers, tls, ANNOUNCE_TIMEOUT, agent -> agent.announce(request))
+                        .values();
+        for (AnnounceResponse each : responses) {
+            sightings.addLocations(each.getLocationsMap());
+            sightings.addAges(each.getAges());
+        }
+        return responses.size();
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(
+                    (isConfirmed ? PERIOD : UNCONFIRMED_PERIOD).toMillis(),
+                    TimeUnit.MILLISECONDS)) {
+                if (isConfirmed) {
+                    continueConfirmed();
+                } else {
+                    seekConfirmation();
+                }
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            // A copy must not hand anything over, so this is no graceful stop.
+            ProcessEnd.inDoubt("this process cannot continue as " + self.getId(), e);
+        }
+    }
+
+    private void continueConfirmed() {
+        if (isMoving() && sightings.members().withKey(self.getKey()).isPresent()) {
+            throw new InvalidArgumentException(
+                    "a copy of its directory has moved to " + knownHost() + ", and replaced it");
+        }
+        grow();
+        List<Peer> peers = sightings.members().somePeers(self.getKey(), ANNOUNCED_TO_MAX);
+        if (announce(peers) < peers.size()) {
+            announce(sightings.members().atSeeds(self.getKey(), settings.seeds()));
+        }
+    }
+
+    private void seekConfirmation() {
+        Map<Peer, Members> lists =
+                sightings.members().responses(self.getKey(), settings.seeds(), tls);
+        lists.values().forEach(each -> sightings.addLocations(each.locations()));
+        settings.requireRequestedIfMoved(known());
+        Map<Peer, CallBackResponse> findings = callBack(lists.keySet(), List.of());
+        if (isReached(findings) || isOnlyVoter()) {
+            confirm(findings.keySet());
+        } else if (!findings.isEmpty()) {
+            warn(unreachable(findings));
+        } else if (isMoving()) {
+            warn(
+                    "No member responds to confirm the move; if the others have moved too, pass one of their new addresses as --seeds");
+        }
+    }
+
+    private void warn(String problem) {
+        if (!problem.equals(loggedProblem)) {
+            LOG.warn("{}", problem);
+            loggedProblem = problem;
+        }
+    }
+
+    /// The loop is stopped by a latch, because an interrupt would close a file in the middle of a
+    /// write.
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            loop.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
