@@ -32,12 +32,12 @@ final class CallBack {
                         .addAllUnreachable(
                                 CallBackPorts.unreachable(
                                         request.getHost(), ports, request.getIncarnation()));
-        if (atClaimed.join() != Peer.Process.SAME) {
+        if (atClaimed.join() != Peer.Responder.SAME) {
             found.addUnreachable(caller.getAddress().getAgentPort());
         }
-        if (atKnown.join() == Peer.Process.OTHER) {
+        if (atKnown.join() == Peer.Responder.OTHER) {
             found.setOtherProcess(known.address());
-        } else if (atClaimed.join() == Peer.Process.OTHER) {
+        } else if (atClaimed.join() == Peer.Responder.OTHER) {
             found.setOtherProcess(claimed.address());
         }
         return found;

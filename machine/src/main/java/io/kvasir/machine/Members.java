@@ -114,9 +114,9 @@ record Members(MemberList list) {
     Members withLocations(Map<String, Location> locations) {
         MemberList.Builder next = list.toBuilder();
         for (Machine.Builder each : next.getMachinesBuilderList()) {
-            Location other = locations.getOrDefault(each.getId(), each.getLocation());
-            if (MachineAddresses.isNewer(other, each.getLocation())) {
-                each.setLocation(other);
+            Location reported = locations.getOrDefault(each.getId(), each.getLocation());
+            if (MachineAddresses.isNewer(reported, each.getLocation())) {
+                each.setLocation(reported);
             }
         }
         return new Members(next.build());

@@ -30,7 +30,7 @@ record Peer(String address, List<ByteString> keys) {
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(4);
 
     /// The process that responds with a key, compared with an incarnation.
-    enum Process {
+    enum Responder {
         SAME,
         OTHER,
         NONE
@@ -82,18 +82,20 @@ record Peer(String address, List<ByteString> keys) {
         return responses;
     }
 
-    Process identify(MemberTls tls, ByteString incarnation) {
+    Responder identify(MemberTls tls, ByteString incarnation) {
         StatusOr<Incarnation> response =
                 call(
                         tls,
                         IDENTIFY_TIMEOUT,
                         agent -> agent.getIncarnation(GetIncarnationRequest.getDefaultInstance()));
         if (response.hasValue()) {
-            return response.getValue().getId().equals(incarnation) ? Process.SAME : Process.OTHER;
+            return response.getValue().getId().equals(incarnation)
+                    ? Responder.SAME
+                    : Responder.OTHER;
         }
         // An agent of 0.5.0 redirects the calls that it does not know.
         return response.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
-                ? Process.OTHER
-                : Process.NONE;
+                ? Responder.OTHER
+                : Responder.NONE;
     }
 }

@@ -114,7 +114,7 @@ final class Presence implements AutoCloseable {
     void arrive(Collection<Peer> peers) throws IOException {
         settings.requireRequestedIfMoved(known());
         isMove = settings.isMove();
-        if (isMoving() && Peer.of(known()).identify(tls, incarnation) == Peer.Process.OTHER) {
+        if (isMoving() && Peer.of(known()).identify(tls, incarnation) == Peer.Responder.OTHER) {
             throw runsElsewhere(Peer.of(known()).address());
         }
         List<Integer> ports =
