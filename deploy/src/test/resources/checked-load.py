@@ -3,6 +3,7 @@
 Usage: checked-load.py FOLDER load|check. Any request that fails after the SDK's own retries ends it.
 """
 
+import os
 import pathlib
 import sys
 import time
@@ -12,7 +13,8 @@ import boto3
 from botocore.config import Config
 
 folder = pathlib.Path(sys.argv[1])
-config = Config(connect_timeout=1, read_timeout=5, retries={"mode": "standard", "max_attempts": 10})
+attempts = int(os.environ.get("LOAD_ATTEMPTS", 10))
+config = Config(connect_timeout=1, read_timeout=5, retries={"mode": "standard", "max_attempts": attempts})
 table = boto3.resource("dynamodb", config=config).Table("Load")
 
 

@@ -244,6 +244,65 @@ take-over() {
   stop_load
 }
 
+# Replaces a host's addresses. All have both kinds, so that they can reach a machine with either.
+renumber() {
+  ip -n "h$1" addr flush dev eth0 scope global
+  ip -n "h$1" link set eth0 up
+  ip -n "h$1" addr add "10.0.0.$2/24" dev eth0
+  ip -n "h$1" addr add "fd00::$2/64" dev eth0 nodad
+  for host in 1 2 3 4 20; do ip -n "h$host" neigh flush all; done
+}
+
+is_listed() { [[ $(on "$1" machine list) = *" $2 "* ]]; }
+is_certified() { [ "$(status "https://$1:7480/healthz")" = 200 ]; }
+
+renumbering() {
+  for each in 1 2 3 4 20; do renumber "$each" "$each"; done
+  found
+  step "join two machines, one by IPv6"
+  start 2 --join-file "$folder/token"
+  start 3 --join-file "$folder/token" --host fd00::3
+  started 2 3
+  healthy 1
+  # The SDK must outlast a restart of all machines.
+  LOAD_ATTEMPTS=30 start_load
+
+  step "move one machine"
+  power_off 2
+  renumber 2 12
+  [[ $(on 2 start 2>&1) = *'the new one as --host'* ]]
+  start 2 --host 10.0.0.12
+  started 2
+  await is_listed 1 10.0.0.12
+  healthy 1
+  progress
+
+  step "move all machines; two of them swap their addresses"
+  power_off 1 2 3
+  renumber 1 12
+  renumber 2 1
+  renumber 3 13
+  printf '%s\n' '127.0.0.1 localhost' 10.0.0.{1,12,13}' db.example.net' >"$folder/hosts"
+  start 1 --host 10.0.0.12 --seeds=fd00::13
+  start 2 --host 10.0.0.1 --seeds=fd00::13
+  start 3 --host fd00::13 --seeds=fd00::13
+  started 1 2 3
+  healthy 3
+  progress
+  for each in 10.0.0.1 10.0.0.12 '[fd00::13]'; do await is_certified "$each"; done
+  [[ $(on 1 cluster status) = *'[fd00::13]:7500'* ]]
+
+  step "join a machine at an address that another has left, and move the data there"
+  renumber 4 3
+  on 3 machine token >"$folder/token"
+  start 4 --join-file "$folder/token" --host fd00::3
+  started 4
+  on 3 machine remove machine-1
+  wait "${pids[1]}"
+  healthy 4
+  stop_load
+}
+
 has_ballast() { (($(stat -c %s "$folder/m1/node/ballast") == 32 << 20)); }
 
 full-disk() {

@@ -49,7 +49,7 @@ class MachinesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lifecycle", "replacement", "recovery", "take-over", "full-disk"})
+    @ValueSource(strings = {"lifecycle", "replacement", "recovery", "take-over", "renumbering", "full-disk"})
     @Timeout(1200)
     void losesNoWrite(String scenario) throws Exception {
         assertThat(
