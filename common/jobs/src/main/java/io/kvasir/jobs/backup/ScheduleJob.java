@@ -65,6 +65,9 @@ record ScheduleJob(
     /// The time for all starts of a batch. Holds without a job are released after two minutes.
     private static final int START_SECONDS = 60;
 
+    /// A history's job that keeps failing does not hold up the other tables.
+    private static final int HISTORY_ATTEMPTS_MAX = 15;
+
     private static final Duration CLOCK_WAIT = Duration.ofSeconds(5);
 
     /// The tables of the next batch.
@@ -134,8 +137,8 @@ record ScheduleJob(
                     && context.jobs().get(BackupJob.KIND, history.getBackupId()).isPresent()) {
                 // The failed backup is still being deleted. Its successors would pile up as well.
                 run.setFailed(true);
-            } else {
-                add(selection, table.getKey(), table.getValue(), history, lease);
+            } else if (!add(selection, table.getKey(), table.getValue(), history, lease)) {
+                run.setFailed(true);
             }
         }
         return selection;
@@ -171,7 +174,9 @@ record ScheduleJob(
     }
 
     /// The map may be outdated, so only the control plane can say that a table is deleted.
-    private void add(
+    ///
+    /// @return false if the table is still being created, so that a later pass must take it
+    private boolean add(
             Selection selection, String id, String name, BackupHistory history, Lease lease) {
         Optional<LiveTable> table =
                 context.tables()
@@ -182,6 +187,7 @@ record ScheduleJob(
         } else if (history.getUptimeMs() > 0) {
             selection.deleted().add(Member.newBuilder().setTableId(id).setTable(name).build());
         }
+        return table.map(LiveTable::isServing).orElse(true);
     }
 
     private void startBatch(
@@ -246,16 +252,26 @@ record ScheduleJob(
         while (batch.getMembersCount() > 0) {
             Optional<Job> job =
                     context.jobs().get(HistoryJob.KIND, batch.getMembers(0).getTableId());
-            if (job.filter(each -> each.status() == Job.Status.RUNNING).isPresent()) {
+            if (job.filter(
+                            each ->
+                                    each.status() == Job.Status.RUNNING
+                                            && each.stored().getFailedAttempts()
+                                                    < HISTORY_ATTEMPTS_MAX)
+                    .isPresent()) {
                 context.jobs().resumeIfStranded(job.get());
                 lease.checkpoint(state.build());
                 return JobResult.again(
                         HistoryJob.pollPause(state.getUptimeMs() - batch.getStartedUptimeMs()));
             }
-            job.map(HistoryJob::state)
-                    .filter(history -> !history.getError().isEmpty())
-                    .ifPresent(history ->
-                            fail(state, "table " + history.getTable() + ": " + history.getError()));
+            String error =
+                    job.map(each ->
+                                    each.error().isEmpty()
+                                            ? HistoryJob.state(each).getError()
+                                            : each.error())
+                            .orElse("");
+            if (!error.isEmpty()) {
+                fail(state, "table " + batch.getMembers(0).getTable() + ": " + error);
+            }
             batch.removeMembers(0);
         }
         lease.checkpoint(state.clearBatch().build());

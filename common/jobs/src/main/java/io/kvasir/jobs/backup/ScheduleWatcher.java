@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.ScheduleStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,11 @@ import java.util.function.ToDoubleFunction;
 final class ScheduleWatcher {
     /// The histories are read again after this long for each: 10 minutes for 10,000 tables.
     private static final long RELOAD_MS_PER_TABLE = 60;
+
+    /// Likewise for the whole check: 30 seconds for 10,000 tables.
+    private static final long CHECK_MS_PER_TABLE = 3;
+
+    private static final Duration UNTAKEN_AFTER = Duration.ofMinutes(15);
 
     /// @param error that of the schedule's job, or the reason why it cannot be created
     /// @param loadedMs when the histories were read
@@ -81,6 +87,10 @@ final class ScheduleWatcher {
     }
 
     void check() {
+        if (Math.abs(context.nowMs() - status.getTimeMs())
+                < CHECK_MS_PER_TABLE * status.getTables()) {
+            return;
+        }
         try {
             if (schedules.get().isEmpty()) {
                 snapshot = Optional.empty();
@@ -141,6 +151,7 @@ final class ScheduleWatcher {
                                     ScheduleJob.ID,
                                     ScheduleState.newBuilder().setUptimeMs(uptimeMs).build());
         } else if (job.get().stored().getLease().isEmpty()
+                && !job.get().isDueAt(context.jobs().now())
                 && !ScheduleJob.state(job.get())
                         .getSchedule()
                         .equals(schedules.get().map(Schedule::toString).orElse(""))) {
@@ -169,7 +180,11 @@ final class ScheduleWatcher {
                 snapshot.filter(last ->
                         Math.abs(nowMs - last.loadedMs())
                                 < RELOAD_MS_PER_TABLE * last.histories().size());
-        String obstacle = obstacle(job);
+        boolean isUntaken =
+                job.filter(each -> each.isDueAt(context.jobs().now().minus(UNTAKEN_AFTER)))
+                        .isPresent();
+        String obstacle =
+                isUntaken && obstacle(job).isEmpty() ? "no router takes its job" : obstacle(job);
         return new Snapshot(
                 job.map(ScheduleJob::state).orElse(ScheduleState.getDefaultInstance()),
                 obstacle.isEmpty() ? job.map(Job::error).orElse("") : obstacle,

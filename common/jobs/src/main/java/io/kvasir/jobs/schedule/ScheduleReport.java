@@ -68,9 +68,7 @@ public record ScheduleReport(
 
     private boolean isMissed(Subject table, BackupHistory history, Optional<Entry> newest) {
         if (!state.getSchedule().equals(schedule.toString())) {
-            // The job has not seen this schedule, so the last one's times apply.
-            return state.getTickMs() > 0
-                    && nowMs - state.getTickMs() > schedule.periodMs() + GRACE_MS_MAX;
+            return false;
         }
         ScheduleRun run = state.getRun();
         if (!run.getError().isEmpty()

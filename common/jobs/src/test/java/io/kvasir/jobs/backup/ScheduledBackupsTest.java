@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport.Verdict;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ScheduleStatus;
+import io.kvasir.proto.v1.TableState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -155,6 +156,29 @@ class ScheduledBackupsTest {
         assertThat(days("Users")).hasSize(1);
         assertThat(status().getMissed().getNamesList()).containsExactly("Orders");
         assertThat(status().getUnprotected().getNamesList()).containsExactly("Orders");
+    }
+
+    @Test
+    void backsUpATableThatWasBeingRestoredDuringTheRun() {
+        cluster.setState("Orders", TableState.CREATING);
+        cluster.schedule = Schedule.parse("daily=3");
+        cluster.run(Duration.ofHours(3));
+        assertThat(cluster.health()).isEmpty();
+
+        cluster.setState("Orders", TableState.ACTIVE);
+        cluster.run(Duration.ofHours(2));
+        assertThat(days("Orders")).containsExactly("01-04");
+    }
+
+    @Test
+    void warnsIfNoRouterTakesTheJob() {
+        cluster.schedule = Schedule.parse("daily=3");
+        for (int minute = 0; minute < 20; minute++) {
+            router.watcher.check();
+            cluster.nowMs += Duration.ofMinutes(1).toMillis();
+        }
+
+        assertThat(cluster.health()).contains("backup-missed");
     }
 
     @Test

@@ -116,6 +116,11 @@ final class ScheduledCluster {
         tables.put(name, ClusterCodec.fromWire(table.build()));
     }
 
+    void setState(String name, TableState state) {
+        Table.Builder table = ClusterCodec.toWire(tables.get(name)).toBuilder();
+        tables.put(name, ClusterCodec.fromWire(table.setState(state).build()));
+    }
+
     void enableRecovery(String name) {
         Table.Builder table = ClusterCodec.toWire(tables.get(name)).toBuilder();
         table.getManagedBuilder().getRecoveryBuilder().setDays(1).setArchive("main");
