@@ -33,7 +33,8 @@ import java.util.concurrent.TimeUnit;
 public record IdleRecoveryJob(BackupContext context) implements JobHandler {
     public static final String KIND = "recovery-idle";
 
-    /// Their spans fit into a job's state. Further tables are archived by their own jobs.
+    /// The number of idle tables whose spans fit into a job's state. Any further tables are
+    /// archived by their own jobs.
     private static final int TABLES_MAX = 14_000;
 
     /// Bounds the time by which an unavailable partition delays the tables of the others.
@@ -96,7 +97,8 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
             known.delete(store);
             return JobResult.DELETED;
         }
-        // An archive that has lost these objects may have lost those of the tables too.
+        // If the spans that this job wrote are gone from the archive, the tables' own objects may
+        // be gone too. Their jobs are then woken, which notice and replace what is missing.
         boolean isIntact = !known.isEmpty() || state.getSpans().getTablesCount() == 0;
         if (!isIntact) {
             wakeOthers(tables, Set.of(), lease);

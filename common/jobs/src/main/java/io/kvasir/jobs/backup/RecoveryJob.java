@@ -156,11 +156,13 @@ public final class RecoveryJob implements JobHandler {
             state.setCollectedAtMs(context.nowMs()).getStatusBuilder().setDays(live.get().days());
             lease.checkpoint(state.build());
         }
-        // Before archiving, which a full archive would make fail.
+        // Garbage is collected first. If the archive is full, archiving throws, and a collection
+        // after it would never get to free any space.
         if (isCollectionDue(state) && collectGarbage(archive, state, lease)) {
             return JobResult.DELETED;
         }
-        // Only a segment without changes can be followed by an idle span.
+        // The table can have been left to IdleRecoveryJob only if its last segment had no changes.
+        // The time that it was idle is then added to that segment.
         boolean mayHaveIdled =
                 state.getLogBytesPerMs() == 0
                         && !state.hasScan()
@@ -194,7 +196,9 @@ public final class RecoveryJob implements JobHandler {
         return next;
     }
 
-    /// Only the cluster time decides what has expired. Any clock can decide when to look.
+    /// Whether an hour has passed since the last collection. No collection is due while this router
+    /// lacks the cluster time, because a clock that is ahead would expire objects early. The hour
+    /// itself is measured by the wall clock, in either direction.
     private boolean isCollectionDue(RecoveryJobState.Builder state) {
         OptionalLong skewMs = context.tables().clockSkewMs();
         return skewMs.isPresent()
@@ -353,8 +357,10 @@ public final class RecoveryJob implements JobHandler {
         return () -> JobResult.again(Duration.ZERO);
     }
 
-    /// Returns whether the job has nothing left to do. The period comes from the control plane,
-    /// because a stale map could have a shorter one.
+    /// Deletes the objects that the recovery period no longer needs. It reads that period from the
+    /// control plane, because this router's map could still have an earlier, shorter one.
+    ///
+    /// @return true if the table is no longer archived and has no objects left, so the job can end
     private boolean collectGarbage(
             TableArchive archive, RecoveryJobState.Builder state, Lease lease) {
         RecoveryStatus known = state.getStatus();
@@ -369,7 +375,8 @@ public final class RecoveryJob implements JobHandler {
         int days = Math.max(known.getDays(), live.map(LiveTable::days).orElse(0));
         long horizon = Versions.endOf(nowMs - GRACE.plusDays(days).toMillis());
         if (live.isPresent()) {
-            // Repairs an entry that was lost, or that a stale worker removed.
+            // Writes the entry that leads from the table's name to its objects again, in case it
+            // was lost, or a router that had lost this job removed it.
             if (archive.timeline().end() > 0) {
                 archive.register(known.getTable());
             }
@@ -388,7 +395,8 @@ public final class RecoveryJob implements JobHandler {
         if (remains == TableArchive.Remains.GARBAGE) {
             lease.checkpoint(state.clearCollectedAtMs().build());
         }
-        // Not only once its data is deleted, because an entry without manifests counts as a loss.
+        // The name's entry is removed as soon as the manifests are gone, even if data objects are
+        // left. Verification would report an entry without manifests as lost data.
         if (live.isEmpty() && archive.timeline().end() == 0) {
             lease.check();
             archive.unregister(known.getTable());

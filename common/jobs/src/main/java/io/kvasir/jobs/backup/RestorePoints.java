@@ -52,8 +52,9 @@ public final class RestorePoints {
     /// The tolerance for a caller whose clock is ahead.
     private static final long FUTURE_MS_MAX = 1000;
 
-    /// An archive that is further behind may be full, or about to get a gap. A restore then relies
-    /// only on what it can archive at once.
+    /// How far the archive may be behind the present. Within this limit, a restore is accepted and
+    /// waits for the changes to be archived. An archive that is further behind may be full or about
+    /// to get a gap, so a restore then relies only on what it can archive at once.
     private static final Duration UNARCHIVED_MAX = Duration.ofMinutes(2);
 
     private final BackupContext context;
@@ -176,12 +177,14 @@ public final class RestorePoints {
     }
 
     private RestorePoint ofArchives(RestoreSource source, Optional<LiveTable> live) {
-        // The latest state of a name that is in use is never that of an earlier table.
+        // If a table has this name now, "latest" means that table. It must never fall back to a
+        // deleted table of the same name.
         boolean needsLive = !source.hasTimeMs() && live.filter(LiveTable::isServing).isPresent();
         List<RecoveryStatus> named = recoverable(source.getTable(), "");
         if (named.stream().noneMatch(each -> selects(source, each.getTableId()))
                 && !source.getTableId().isEmpty()) {
-            // The list entry by which the name leads to the table may be lost.
+            // The archive finds a table's id by an entry under its name. That entry may be lost, so
+            // all tables are searched.
             named =
                     recoverable("", "").stream()
                             .filter(each -> each.getTable().equals(source.getTable()))
@@ -200,8 +203,10 @@ public final class RestorePoints {
                 .orElseThrow(() -> unrestorable(source, live, candidates));
     }
 
-    /// Clusters can share an archive. One that has had a table of the name means its own. Any other
-    /// is replacing a lost cluster, and must not guess which.
+    /// Narrows the archived tables of one name to those that the caller can mean. Clusters can
+    /// share an archive, so some may belong to others. If this cluster has or had a table of that
+    /// name, only its own tables count. Otherwise it is presumably replacing a lost cluster, and
+    /// the request is rejected if tables of several clusters fit.
     private List<RecoveryStatus> unambiguous(List<RecoveryStatus> named, Optional<LiveTable> live) {
         List<RecoveryStatus> own =
                 named.stream()

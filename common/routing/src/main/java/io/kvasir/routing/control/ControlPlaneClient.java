@@ -209,7 +209,8 @@ public final class ControlPlaneClient implements AutoCloseable {
             if (reason == null || failure.code() != ErrorCode.DEADLINE_EXCEEDED) {
                 reason = failure;
             }
-            // Only a leader rejects a command, and it may accept it later.
+            // REJECTED comes only from the leader, which may accept the command later, so the next
+            // attempt stays with it. After any other failure it goes to another control plane.
             if (failure.code() != ErrorCode.REJECTED) {
                 moveFrom(at, leader);
             }

@@ -79,7 +79,8 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
     }
 
     private List<Group<P>> groups(ClusterMap map, List<P> operations) {
-        // By identity: after a correction, the remnants of a partition share its id.
+        // Partitions are compared by identity, not by id. A node's correction can replace part of a
+        // partition in the map, and the remaining pieces then have the same id.
         IdentityHashMap<Partition, Group<P>> open = new IdentityHashMap<>();
         IdentityHashMap<Partition, Long> bytes = new IdentityHashMap<>();
         List<Group<P>> groups = new ArrayList<>();

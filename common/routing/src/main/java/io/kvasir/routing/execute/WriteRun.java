@@ -77,7 +77,8 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
             Partition partition, List<Write> writes, Deadline deadline, int failures) {
         WriteRequest.Builder request =
                 WriteRequest.newBuilder().setPartition(execution.calls().ref(partition));
-        // Only a retry waits for locks, because it shares no request with other callers.
+        // A first attempt can share its request with other callers' writes, and would delay them by
+        // waiting for a lock. A retry is sent alone, so it may wait.
         request.setWaits(failures > 0);
         boolean safe = true;
         for (Write write : writes) {

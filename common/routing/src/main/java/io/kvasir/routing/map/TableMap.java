@@ -71,7 +71,8 @@ record TableMap(
                 owned = owned.with(keyspace, table);
             }
         }
-        // Equal tries that share nothing would be slow to compare.
+        // If both tries are equal, the same instance is used for both. Later comparisons skip
+        // shared nodes, but would have to visit every node of two separate copies.
         return new TableMap(sent, tables.equals(sent) ? sent : tables, owned);
     }
 

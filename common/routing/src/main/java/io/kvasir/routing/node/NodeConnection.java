@@ -178,7 +178,8 @@ public final class NodeConnection {
         switch (result) {
             case CallResult.Responded<?> responded -> {
                 if (!waits) {
-                    // A lost update among threads costs one sample of many.
+                    // This update is not atomic. If two threads race, the average only misses one
+                    // sample.
                     double before = latencyNanos;
                     latencyNanos = before + LATENCY_WEIGHT * (nowNanos - startNanos - before);
                 }

@@ -32,11 +32,12 @@ public final class RetryRules {
         return switch (failure.code()) {
             case THROTTLED, NOT_LEADER, WRONG_PARTITION, NOT_CAUGHT_UP, REJECTED, UNAVAILABLE ->
                     true;
-            // Transactions take milliseconds, and abandoned ones are recovered.
+            // The conflicting transaction ends within milliseconds, or is recovered if abandoned.
             case TRANSACTION_CONFLICT -> true;
-            // The attempt's timeout; the caller checks the request's deadline.
+            // Only this attempt has timed out. The caller checks the whole request's deadline.
             case DEADLINE_EXCEEDED -> true;
-            // An earlier attempt of the same transaction, which ends or is recovered in seconds.
+            // An earlier attempt of the same transaction is still running. It ends or is recovered
+            // within seconds.
             case TRANSACTION_IN_PROGRESS -> repeat == Idempotency.SAFE;
             case OUTCOME_UNKNOWN, INTERNAL -> repeat == Idempotency.SAFE;
             case INVALID_ARGUMENT,

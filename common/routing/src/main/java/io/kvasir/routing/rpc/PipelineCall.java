@@ -162,13 +162,14 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
 
     @Override
     public void onMessage(PipelineResponses message) {
-        // A busy call would use up even the initial demand within days.
+        // Requests another message from gRPC for each one received. The initial demand is large,
+        // but a busy call would use it up within days.
         call.request(1);
         List<Runnable> completions = new ArrayList<>(message.getResponsesCount());
         synchronized (this) {
             accepted = true;
             for (PipelineResponse response : message.getResponsesList()) {
-                // Absent if it has expired.
+                // The request is no longer there if its deadline has passed.
                 Request<?, ?> request = sent.remove(response.getId());
                 if (request != null) {
                     completions.add(() -> request.complete(response));
@@ -187,7 +188,8 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
             closing = true;
             halfClosed = true;
         }
-        // Never the call's own code: some mean that a request was rejected unseen.
+        // The requests fail with UNAVAILABLE, whatever status ended the call. Some statuses would
+        // tell a caller that its request was rejected, although the node may have applied it.
         fail(
                 request -> true,
                 Status.UNAVAILABLE

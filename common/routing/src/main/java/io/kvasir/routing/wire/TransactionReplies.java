@@ -72,7 +72,8 @@ public final class TransactionReplies {
     /// @param get the request
     public static TransactGetResponse of(TransactGetReply found, TransactGet get) {
         TransactGetResponse.Builder reply = TransactGetResponse.newBuilder();
-        // Plain digits can be twenty times as long, and this response cannot be split.
+        // Numbers are returned in plain digits only if the response still fits its size limit. That
+        // form can be twenty times as long as the stored one, and this response has no pages.
         boolean plain =
                 found.items().stream()
                                 .flatMap(each -> each.item().stream())

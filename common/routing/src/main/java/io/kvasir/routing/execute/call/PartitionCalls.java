@@ -528,7 +528,8 @@ public final class PartitionCalls {
                     case WRONG_PARTITION -> {
                         cache.forgetLeader(partition.id(), node);
                         laggingReplicas.add(partition.id(), node);
-                        // A node that lost its replica corrects nothing; another may still serve.
+                        // A node that no longer has the replica sends no correction of the map. A
+                        // request that needs no leader can still try another replica.
                         yield learnedPartitions(error) || isOutdated(partition) || !toLeader;
                     }
                     case NOT_CAUGHT_UP -> {
