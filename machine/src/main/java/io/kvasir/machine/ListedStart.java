@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 /// the leader replaces the former a with the new one.
 public final class ListedStart {
     private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final int PAUSES_MAX = 10;
     private static final Duration REMINDER = Duration.ofMinutes(1);
 
     private final MachineDirectory directory;
@@ -56,7 +57,7 @@ public final class ListedStart {
     private final Consumer<String> log;
     private String logged = "";
     private long loggedNanos;
-    private boolean hasFoundMember;
+    private long joins;
 
     /// @param log receives the steps, and the reasons for waiting
     public ListedStart(
@@ -200,9 +201,8 @@ public final class ListedStart {
     }
 
     private void attemptJoin(FirstStart first, JoinToken token) throws InterruptedException {
-        if (!hasFoundMember) {
+        if (joins++ == 0) {
             log.accept(token.getContacts(0).getAddress() + " is a member of a cluster; joining it");
-            hasFoundMember = true;
         }
         try {
             first.run(Optional.of(token));
@@ -221,6 +221,7 @@ public final class ListedStart {
             logged = reason;
             loggedNanos = System.nanoTime();
         }
-        Thread.sleep(PAUSE);
+        // A rejected join is work for the leader, so the pause grows with their number.
+        Thread.sleep(PAUSE.multipliedBy(Math.clamp(joins, 1, PAUSES_MAX)));
     }
 }

@@ -109,10 +109,7 @@ public final class StartCommand implements Callable<Integer> {
         boolean isNew = !directory.isMember();
         Map<String, String> flags = flags();
         Optional<JoinToken> join = token(isNew);
-        boolean isListed = isNew && sharedOptions.isGiven();
-        if (isListed && join.isPresent()) {
-            throw new InvalidArgumentException("pass either a join token or a join secret");
-        }
+        boolean isListed = isNew && join.isEmpty() && sharedOptions.isGiven();
         Optional<SharedConfiguration> shared =
                 isListed ? Optional.of(sharedOptions.read()) : Optional.empty();
         if (data != null && !usual.linkTo(directory)) {
