@@ -54,7 +54,7 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
             if (token.isPresent() && token.get().getCluster() != directory.members().getCluster()) {
                 throw new InvalidArgumentException(
                         directory.path()
-                                + " has the data of another cluster than the token's; start without the token, or join with an empty directory");
+                                + " has the data of another cluster than the token's; start without the token to keep it, or move this directory away and start with the token");
             }
             settings.store();
         } else if (token.isPresent()) {
