@@ -45,3 +45,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="KvasirRouterDown"}', value: 1}
           - {labels: '{alertname="KvasirServersDiffer"}', value: 1}
+  - name: an old backup fires nothing unless one is overdue
+    interval: 1m
+    input_series:
+      - {series: 'kvasir_backup_restorable_age_seconds{job="kvasir-a"}', values: 900000+60x20}
+      - {series: 'kvasir_backup_missed_tables{job="kvasir-a"}', values: 0+0x20}
+      - {series: 'kvasir_backup_restorable_age_seconds{job="kvasir-b"}', values: 900000+60x20}
+      - {series: 'kvasir_backup_missed_tables{job="kvasir-b"}', values: 1+0x20}
+      - {series: 'kvasir_backup_damaged_tables{job="kvasir-b"}', values: 1+0x20}
+    promql_expr_test:
+      - eval_time: 16m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="KvasirBackupMissed"}', value: 1}
+          - {labels: '{alertname="KvasirBackupDamaged"}', value: 1}

@@ -134,7 +134,7 @@ class MonitoringIT {
         }
     }
 
-    /// Gives control planes the settings without which no server has security metrics.
+    /// Gives servers the settings without which none has metrics of security or of schedules.
     private Consumer<ServerProcess> securing() {
         IssuedCertificate tls =
                 CertificateAuthority.create(directory.resolve("pki"))
@@ -147,6 +147,8 @@ class MonitoringIT {
                 server.change("tls", "accept");
                 server.change("http-tls", "accept");
                 server.change("users", users.toString());
+            } else if (server.role() == Role.ROUTER) {
+                server.change("backup-schedule", "daily=1");
             }
         };
     }
