@@ -53,6 +53,7 @@ tests:
       - {series: 'kvasir_backup_restorable_age_seconds{job="kvasir-b"}', values: 900000+60x20}
       - {series: 'kvasir_backup_missed_tables{job="kvasir-b"}', values: 1+0x20}
       - {series: 'kvasir_backup_damaged_tables{job="kvasir-b"}', values: 1+0x20}
+      - {series: 'kvasir_control_leading{job="kvasir"}', values: 1+0x20}
     promql_expr_test:
       - eval_time: 16m
         expr: *firing

@@ -11,9 +11,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -72,8 +72,8 @@ public final class BackupCatalog {
 
     /// The names of all backups' manifests, markers and labels.
     public static final class Listing {
-        private final SortedSet<String> ids = new TreeSet<>();
-        private final SortedSet<String> unlabelled;
+        private final NavigableSet<String> ids = new TreeSet<>();
+        private final NavigableSet<String> unlabelled;
         private final Map<String, List<Matcher>> labelsByTable;
 
         private final List<String> names;
@@ -97,7 +97,7 @@ public final class BackupCatalog {
 
         /// See [BackupCatalog#ids(String, String)].
         public List<String> ids(String table, String name) {
-            SortedSet<String> found = new TreeSet<>(unlabelled);
+            NavigableSet<String> found = new TreeSet<>(unlabelled);
             String nameHash = hash(name);
             Stream<Matcher> labels =
                     table.isEmpty()
