@@ -200,7 +200,7 @@ take-over() {
   survivor=$(id_of 1 2)
   step "lose one machine, which needs no take-over"
   power_off 3
-  [[ $(on 2 machine take-over --apply 2>&1) = *'nothing to take over'* ]]
+  [[ $(on 2 machine take-over --apply 2>&1 | tee "$folder/rejected.log") = *'nothing to take over'* ]]
   # From here on, each acknowledged write has reached the survivor.
   progress
   is_ready 2 200

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 /// A roll call of a machine's peers, for a take-over. It changes no file, and needs neither a
 /// control plane nor a running machine.
 public final class Survivors {
+    private static final int ATTEMPTS_MAX = 3;
+
     private final Machine self;
 
     /// The newest member list of this machine's control plane.
@@ -30,18 +32,28 @@ public final class Survivors {
         this.responses = responses;
     }
 
+    /// Like [#find], but calls a silent member several times. The first TLS handshake of a process
+    /// can take longer than a call may.
+    public static Survivors findWithRetries(MachineDirectory directory) throws IOException {
+        return find(directory, ATTEMPTS_MAX);
+    }
+
     /// @throws InvalidArgumentException if this machine was removed
     public static Survivors find(MachineDirectory directory) throws IOException {
+        return find(directory, 1);
+    }
+
+    private static Survivors find(MachineDirectory directory, int attempts) throws IOException {
         Machine self = directory.self();
         try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
             MemberTls tls = new MemberTls(material);
-            Survivors first = ask(self, new Members(directory.members()), tls);
+            Survivors first = ask(self, new Members(directory.members()), tls, attempts);
             Members newest =
                     first.known.updatedFrom(
                             first.responses.values().stream()
                                     .sorted(Comparator.comparingLong(Members::version))
                                     .toList());
-            Survivors found = newest.equals(first.known) ? first : ask(self, newest, tls);
+            Survivors found = newest.equals(first.known) ? first : ask(self, newest, tls, attempts);
             if (newest.withKey(self.getKey()).isEmpty()
                     || found.responses.values().stream()
                             .filter(newest::isContestedBy)
@@ -53,7 +65,7 @@ public final class Survivors {
         }
     }
 
-    private static Survivors ask(Machine self, Members known, MemberTls tls) {
+    private static Survivors ask(Machine self, Members known, MemberTls tls, int attempts) {
         tls.admit(known.keys());
         Map<String, CompletableFuture<Optional<Members>>> calls = new LinkedHashMap<>();
         for (Machine each : known.current()) {
@@ -61,12 +73,17 @@ public final class Survivors {
                 calls.put(
                         each.getId(),
                         CompletableFuture.supplyAsync(
-                                () -> Members.ask(each, tls), Thread::startVirtualThread));
+                                () -> ask(each, tls, attempts), Thread::startVirtualThread));
             }
         }
         Map<String, Members> responses = new LinkedHashMap<>();
         calls.forEach((id, call) -> call.join().ifPresent(list -> responses.put(id, list)));
         return new Survivors(self, known, responses);
+    }
+
+    private static Optional<Members> ask(Machine peer, MemberTls tls, int attempts) {
+        Optional<Members> response = Members.ask(peer, tls);
+        return response.isEmpty() && attempts > 1 ? ask(peer, tls, attempts - 1) : response;
     }
 
     Members known() {

@@ -98,7 +98,7 @@ public final class TakeOverCommand implements Callable<Integer> {
             throws IOException {
         return TakeOverPlan.of(
                 directory,
-                Survivors.find(directory),
+                Survivors.findWithRetries(directory),
                 unfinished,
                 alsoLost,
                 SurvivingMaps.readable(
