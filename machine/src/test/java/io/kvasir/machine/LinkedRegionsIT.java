@@ -325,7 +325,7 @@ class LinkedRegionsIT {
     }
 
     private void scan(Host host, String caller, String secret) {
-        var route = PeerRoute.newBuilder().setTable(TABLE).setRegion(US);
+        var route = PeerRoute.newBuilder().setTable(TABLE).setRegion(US).setFrom("a").setTo("b");
         var _ =
                 RegionLinkGrpc.newBlockingStub(channel(host, caller, secret))
                         .scan(PeerReadRequest.newBuilder().setRoute(route).build());

@@ -165,6 +165,16 @@ final class RegionsRun {
                 LastWriterWins.check(history, workload.readAtRest());
         verdicts.putAll(changed.verdicts());
         machineLinks.ifPresent(linked -> verdicts.put("region-links", linked.check()));
+        verdicts.putAll(ofServers(workload, lacks));
+        Verdicts judgement = new Verdicts(verdicts);
+        ReportFiles.write(
+                options.report(), summary(start, end, judgement, faults), history, recorder);
+        return judgement;
+    }
+
+    /// @param lacks what each region lacks after healing
+    private Map<String, Verdict> ofServers(RegionWorkload workload, List<Optional<String>> lacks) {
+        Map<String, Verdict> verdicts = new LinkedHashMap<>();
         for (int i = 0; i < regions.size(); i++) {
             Region region = regions.get(i);
             Checkers.servers(
@@ -176,10 +186,7 @@ final class RegionsRun {
                     .forEach((checker, verdict) ->
                             verdicts.put(region.name() + "/" + checker, verdict));
         }
-        Verdicts judgement = new Verdicts(verdicts);
-        ReportFiles.write(
-                options.report(), summary(start, end, judgement, faults), history, recorder);
-        return judgement;
+        return verdicts;
     }
 
     /// Whether a fault involves several regions, and this run has enough of them.
