@@ -5,6 +5,10 @@ import io.kvasir.client.transport.Retries.Kind;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.Item;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.v1.BackupAdminGrpc;
+import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.BackupSetupStatus;
+import io.kvasir.proto.v1.ChangeBackupSetupRequest;
 import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ChangeControlPlaneResponse;
 import io.kvasir.proto.v1.ChangeNodeRequest;
@@ -14,6 +18,7 @@ import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ConfigurationGrpc;
+import io.kvasir.proto.v1.DescribeBackupSetupRequest;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.DescribeZonesRequest;
@@ -226,6 +231,24 @@ public final class ClusterAdmin {
     /// Sets and resets shared settings, and waits a few seconds for the servers to apply them.
     public ConfigChange changeSettings(ChangeSettingsRequest request) {
         return calls.call(ConfigurationGrpc.getChangeSettingsMethod(), request);
+    }
+
+    /// Describes the archive whose key the cluster holds, without its secrets.
+    public BackupSetupStatus backupSetup() {
+        return calls.call(
+                BackupAdminGrpc.getDescribeBackupSetupMethod(),
+                DescribeBackupSetupRequest.getDefaultInstance());
+    }
+
+    /// Tests an archive from every router, and has the cluster hold its key and credentials. Store
+    /// the key safely first, because no call returns it. This can take a minute.
+    ///
+    /// @throws ConditionFailedException if the setup has changed since [#backupSetup()] returned
+    ///   its revision
+    public BackupSetupStatus changeBackupSetup(BackupSetup setup) {
+        return calls.call(
+                BackupAdminGrpc.getChangeBackupSetupMethod(),
+                ChangeBackupSetupRequest.newBuilder().setSetup(setup).build());
     }
 
     /// Removes a stopped node that holds no replicas from the cluster.

@@ -24,7 +24,8 @@ public final class ManagedCodec {
                         .setRetainedUntilMs(
                                 state.retainedUntil().map(Instant::toEpochMilli).orElse(0L))
                         .setRulesVersion(state.rulesVersion())
-                        .setRulesPending(state.rulesPending());
+                        .setRulesPending(state.rulesPending())
+                        .setDeclinesRecovery(state.declinesRecovery());
         state.recovery()
                 .ifPresent(recovery ->
                         wire.getRecoveryBuilder()
@@ -86,7 +87,8 @@ public final class ManagedCodec {
                         .filter(ms -> ms != 0)
                         .map(Instant::ofEpochMilli),
                 wire.getRulesVersion(),
-                wire.getRulesPending());
+                wire.getRulesPending(),
+                wire.getDeclinesRecovery());
     }
 
     private static Recovery fromWire(io.kvasir.proto.v1.ManagedState.Recovery wire) {

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,8 @@ public final class JobRunner implements AutoCloseable {
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("kvasir-job-", 0).factory());
 
+    private volatile Predicate<Job> filter = _ -> true;
+
     public JobRunner(Jobs jobs) {
         this.jobs = jobs;
         this.shared = new SharedLease(jobs);
@@ -62,6 +65,11 @@ public final class JobRunner implements AutoCloseable {
     /// @param concurrencyMax the number of jobs of this kind that this router runs at a time
     public void register(String kind, int concurrencyMax, JobHandler handler) {
         kinds.put(kind, new Kind(handler, concurrencyMax, new Semaphore(concurrencyMax)));
+    }
+
+    /// Leaves the jobs that the filter rejects to other routers. Running ones continue.
+    public void takeOnly(Predicate<Job> filter) {
+        this.filter = filter;
     }
 
     public Set<String> kinds() {
@@ -107,6 +115,7 @@ public final class JobRunner implements AutoCloseable {
     private void offer(Job job) {
         Kind kind = kinds.get(job.kind());
         if (kind == null
+                || !filter.test(job)
                 || !job.isDueAt(
                         jobs.now().minusMillis(kind.handicapMillis() + failureHandicapMillis(job)))
                 || !kind.slots.tryAcquire()) {

@@ -92,6 +92,13 @@ public final class ManagedTables {
         return send(change, caller);
     }
 
+    /// Does nothing if the table has recovery, or has opted out of it.
+    public Table enableDefaultRecovery(Table table, int days, String archive, Caller caller) {
+        ManagedChange.Builder change = change(table);
+        change.getDefaultRecoveryBuilder().setDays(days).setArchive(archive);
+        return send(change, caller);
+    }
+
     /// Also releases a deleted table.
     public Table disableRecovery(Table table, Caller caller) {
         return send(change(table).setDisableRecovery(true), caller);

@@ -8,6 +8,7 @@ import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.ServerProgress;
 import io.kvasir.runtime.config.ClusterSetting;
+import io.kvasir.runtime.config.Progress;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,11 +23,6 @@ import java.util.stream.Stream;
 /// The servers' progress with the users and settings that the cluster holds. A server counts as up
 /// to date only if it says so. Pure.
 public record ConfigRollout(List<CheckedServer> servers) {
-    /// The problem of a running server that is expected to catch up within seconds.
-    public static final String BEHIND = "has not confirmed the latest version";
-
-    private static final String UNREACHED =
-            "not reached; it keeps its earlier version until it reconnects";
     private static final int NAMED_MAX = 4;
 
     public List<ServerProgress> ofUsers(long version) {
@@ -92,12 +88,12 @@ public record ConfigRollout(List<CheckedServer> servers) {
 
     private static String problem(CheckedServer server, DocumentState state, long version) {
         if (!server.server().getAlive()) {
-            return UNREACHED;
+            return Progress.UNREACHED;
         }
         if (!server.check().hasConfig()) {
             return "does not have the setting cluster-config";
         }
-        return state.getVersion() < version ? BEHIND : state.getProblem();
+        return state.getVersion() < version ? Progress.BEHIND : state.getProblem();
     }
 
     /// Returns an explanation if a recovery has lost the latest users: a node has seen a newer
@@ -119,7 +115,7 @@ public record ConfigRollout(List<CheckedServer> servers) {
                 .filter(seen -> held.misses(held.secrets(), seen))
                 .max(Comparator.naturalOrder())
                 .map(seen ->
-                        "the recovered control plane lacks version %d of the cluster's secrets, such as the archive's key; start a router that has it, or run `kvasir backup setup --from RECOVERY-FILE`"
+                        "the recovered control plane lacks version %d of the cluster's secrets, such as the archive's key; start a router that has it, or run `kvasir backup setup` with its recovery file"
                                 .formatted(seen));
     }
 
@@ -142,7 +138,7 @@ public record ConfigRollout(List<CheckedServer> servers) {
                         .flatMap(List::stream)
                         .filter(each ->
                                 !each.getProblem().isEmpty()
-                                        && !each.getProblem().equals(UNREACHED))
+                                        && !each.getProblem().equals(Progress.UNREACHED))
                         .map(each ->
                                 each.getRole() + " " + each.getId() + ": " + each.getProblem());
         List<String> found =

@@ -49,6 +49,7 @@ public final class ServerChecks {
         new ConfigRollout(servers)
                 .problem(snapshot.state().config())
                 .ifPresent(checks.problems::add);
+        checks.problems.addAll(new ArchiveChecks(servers).problems());
         return checks.problems;
     }
 

@@ -18,6 +18,7 @@ import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.ConfigState;
 import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
+import io.kvasir.proto.internal.v1.DescribeSecretsRequest;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
 import io.kvasir.proto.internal.v1.FetchConfigResponse;
 import io.kvasir.proto.internal.v1.RestoreConfigResponse;
@@ -26,6 +27,7 @@ import io.kvasir.proto.v1.ListSettingsRequest;
 import io.kvasir.proto.v1.ListSettingsResponse;
 import io.kvasir.proto.v1.ServerProgress;
 import io.kvasir.runtime.config.ClusterSetting;
+import io.kvasir.runtime.config.Progress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -192,7 +194,7 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
         try {
             while (!end.isExpired()
                     && progress.get().stream()
-                            .anyMatch(each -> each.getProblem().equals(ConfigRollout.BEHIND))) {
+                            .anyMatch(each -> each.getProblem().equals(Progress.BEHIND))) {
                 Thread.sleep(ROLLOUT_POLL_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -205,6 +207,20 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
     public void describeSettings(
             ListSettingsRequest request, StreamObserver<ListSettingsResponse> reply) {
         asLeader(reply, () -> describe(state.get().config().settings()));
+    }
+
+    @Override
+    public void describeSecrets(
+            DescribeSecretsRequest request, StreamObserver<ConfigChange> reply) {
+        asLeader(
+                reply,
+                () -> {
+                    long version = state.get().config().secrets().getVersion();
+                    return ConfigChange.newBuilder()
+                            .setVersion(version)
+                            .addAllServers(rollout().ofSecrets(version))
+                            .build();
+                });
     }
 
     private ListSettingsResponse describe(ConfigDocument held) {

@@ -11,6 +11,7 @@ import io.kvasir.model.table.managed.Recovery;
 import io.kvasir.model.table.managed.Replication;
 import io.kvasir.proto.ManagedCodec;
 import io.kvasir.proto.internal.v1.ManagedChange;
+import io.kvasir.runtime.config.ClusterSecrets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -57,11 +58,20 @@ public final class ManagedChanges {
                     ErrorCode.TABLE_NOT_FOUND, "Table not found: " + table.name());
         }
         return switch (change.getChangeCase()) {
-            case ENABLE_RECOVERY -> with(entry, recovering(table, change, at));
+            case ENABLE_RECOVERY -> with(entry, recovering(table, change.getEnableRecovery(), at));
+            case DEFAULT_RECOVERY ->
+                    now.awaitsDefaultRecovery()
+                            ? with(entry, recovering(table, change.getDefaultRecovery(), at))
+                            : entry;
             case DISABLE_RECOVERY ->
                     with(
                             entry,
-                            now.withRecovery(Optional.empty()).withRetainedUntil(Optional.empty()));
+                            now.withRecovery(Optional.empty())
+                                    .withRetainedUntil(Optional.empty())
+                                    .withDeclinesRecovery(
+                                            state.config()
+                                                    .secrets()
+                                                    .containsEntries(ClusterSecrets.BACKUP)));
             case HOLD -> with(entry, held(table, change.getHold()));
             case RELEASE_HOLD ->
                     with(
@@ -162,9 +172,9 @@ public final class ManagedChanges {
         return next.with(next.table().with(wanted.withRules(next.rulesVersion(), true)));
     }
 
-    private static ManagedState recovering(Table table, ManagedChange change, Instant at) {
+    private static ManagedState recovering(
+            Table table, io.kvasir.proto.v1.ManagedState.Recovery wanted, Instant at) {
         requireFilled(table);
-        var wanted = change.getEnableRecovery();
         Instant since =
                 table.managed()
                         .recovery()
@@ -172,6 +182,7 @@ public final class ManagedChanges {
                         .map(Recovery::enabledAt)
                         .orElse(at.truncatedTo(ChronoUnit.MILLIS));
         return table.managed()
+                .withDeclinesRecovery(false)
                 .withRecovery(
                         Optional.of(new Recovery(wanted.getDays(), wanted.getArchive(), since)));
     }

@@ -1,6 +1,7 @@
 package io.kvasir.router.app;
 
 import io.grpc.BindableService;
+import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.cache.ChangeLists;
 import io.kvasir.jobs.CommonLevel;
@@ -16,13 +17,19 @@ import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.HeldBackupSetup;
+import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.BulkAccess;
 import io.kvasir.router.cache.RouterCache;
+import io.kvasir.router.config.BackupSetupEditor;
+import io.kvasir.router.config.HeldArchive;
 import io.kvasir.router.config.PrivateFiles;
 import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.Features;
+import io.kvasir.router.grpc.BackupAdminService;
 import io.kvasir.router.grpc.BackupsService;
 import io.kvasir.router.grpc.BulkOperationsService;
 import io.kvasir.router.grpc.CallDispatcher;
@@ -32,10 +39,12 @@ import io.kvasir.router.strong.StrongTables;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.TableAdmin;
+import io.kvasir.runtime.config.ClusterSecrets;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.settings.SettingsException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +55,14 @@ import java.util.stream.Stream;
 /// The wiring of the features that run as jobs: backups, exports, imports, bulk operations and
 /// global tables.
 final class JobServices {
+    /// The origins of the archives, each with the paths that it must not use.
+    private record Sources(
+            List<String> setting,
+            PrivateFiles excluded,
+            HeldBackupSetup held,
+            PrivateFiles privateFiles) {}
+
+    private final RoutingCore core;
     private final Jobs jobs;
     private final MeterRegistry registry;
     private final Backups backups;
@@ -58,7 +75,13 @@ final class JobServices {
     private final TableAdmin tables;
     private final String region;
     private volatile Archives opened = Archives.NONE;
-    private List<String> locations = List.of();
+    private volatile Sources sources =
+            new Sources(
+                    List.of(),
+                    PrivateFiles.NONE,
+                    HeldBackupSetup.getDefaultInstance(),
+                    PrivateFiles.NONE);
+    private Optional<BackupSetupEditor> setupEditor = Optional.empty();
     private boolean runsArchiveJobs;
 
     /// `parts` receives what must be closed.
@@ -71,6 +94,7 @@ final class JobServices {
         DataPlane data = Router.guarded(config, cache.data());
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
         this.registry = registry;
+        this.core = core;
         jobs =
                 new Jobs(
                         new TableJobStore(core.data(), core.tables(), new ChangeLists(core)::list),
@@ -106,22 +130,69 @@ final class JobServices {
     ///
     /// @throws InvalidArgumentException if one is unusable; nothing is changed
     synchronized void useArchives(List<String> setting, PrivateFiles excluded) {
-        if (setting.equals(locations)) {
+        use(new Sources(setting, excluded, sources.held(), sources.privateFiles()));
+    }
+
+    /// Returns the receiver of the cluster's secret `backup`, and serves its changes from now on.
+    synchronized HeldArchive holdArchive(ClusterSecrets secrets, PrivateFiles privateFiles) {
+        HeldArchive archive =
+                new HeldArchive(
+                        held -> useHeld(held, privateFiles),
+                        archives -> guard(archives, privateFiles),
+                        () -> core.map().cluster());
+        setupEditor =
+                Optional.of(
+                        new BackupSetupEditor(
+                                secrets, archive, backups, core, () -> sources.setting()));
+        return archive;
+    }
+
+    private synchronized void useHeld(HeldBackupSetup held, PrivateFiles privateFiles) {
+        HeldBackupSetup used = held.hasActive() ? held : HeldBackupSetup.getDefaultInstance();
+        use(new Sources(sources.setting(), sources.excluded(), used, privateFiles));
+    }
+
+    private Archives guard(Archives archives, PrivateFiles excluded) {
+        return MountedDirectory.guard(archives, jobs, excluded::requireApart);
+    }
+
+    /// The archive of `kvasir backup setup` comes first, and hides the setting's of the same name.
+    private Archives open(Sources from) {
+        BackupSetup active = from.held().getActive();
+        List<String> others =
+                from.setting().stream()
+                        .filter(entry ->
+                                !from.held().hasActive()
+                                        || !Archives.nameOf(entry).equals(active.getArchive()))
+                        .toList();
+        List<Archive> all = new ArrayList<>(guard(Archives.parse(others), from.excluded()).all());
+        if (from.held().hasActive()) {
+            all.addAll(0, guard(Archives.of(Archive.of(active)), from.privateFiles()).all());
+        }
+        return new Archives(all);
+    }
+
+    private void use(Sources from) {
+        if (from.setting().equals(sources.setting()) && from.held().equals(sources.held())) {
             return;
         }
-        Archives next =
-                MountedDirectory.guard(Archives.parse(setting), jobs, excluded::requireApart);
+        Archives next = open(from);
         Archives unused = next;
         try {
-            backups.use(next);
+            backups.use(next, from.held());
             unused = opened;
             opened = next;
-            locations = setting;
+            sources = from;
         } finally {
             unused.close();
         }
         if (!runsArchiveJobs) {
             runsArchiveJobs = true;
+            Set<String> others = runner.kinds();
+            runner.takeOnly(job ->
+                    others.contains(job.kind())
+                            || job.kind().equals(BulkJobs.KIND)
+                            || backups.allows(job));
             backups.start(runner);
             transfers.register(runner);
             measureJobs();
@@ -164,9 +235,14 @@ final class JobServices {
     Stream<BindableService> grpc(CallDispatcher dispatcher, ApiOperations operations) {
         return Stream.of(
                 new BackupsService(backups, dispatcher),
+                new BackupAdminService(setupEditor, dispatcher),
                 new BulkOperationsService(bulk, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),
                 regions.service(operations::handleForwarded));
+    }
+
+    void check(SelfCheck.Builder check) {
+        backups.check(check);
     }
 
     List<Job> running() {

@@ -270,6 +270,7 @@ public final class Router implements AutoCloseable {
 
     private static void addChecks(Shared shared, InspectionService own) {
         own.addCheck(shared.tls::check);
+        own.addCheck(shared.jobs::check);
         own.addCheck(new NodePings(shared.core.execution().calls()::connections)::check);
         ComparedRouterSettings.report(
                 own,

@@ -2,6 +2,7 @@ package io.kvasir.router.app;
 
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.ClusterUsers;
+import io.kvasir.model.table.managed.Recovery;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigState;
 import io.kvasir.proto.internal.v1.DocumentState;
@@ -10,6 +11,7 @@ import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
 import io.kvasir.router.config.ArchivesCheck;
 import io.kvasir.router.config.ConfigEditor;
+import io.kvasir.router.config.HeldArchive;
 import io.kvasir.router.config.PrivateFiles;
 import io.kvasir.router.region.RegionName;
 import io.kvasir.routing.ControlPlaneCalls;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +52,7 @@ final class RouterClusterConfig {
     private final ClusterUsers users = new ClusterUsers();
     private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
     private volatile long warnedVersion;
+    private volatile Supplier<String> heldArchive = () -> "";
 
     /// The configuration that may be copied to the backup archive, with the users' secrets. It is
     /// updated only while this router has applied the cluster's `archives` setting. An operator may
@@ -146,19 +150,24 @@ final class RouterClusterConfig {
                     access.setAuditLevel(changed.security().audit());
                     slow.setThreshold(changed.slowRequest());
                 };
+        HeldArchive archive = jobs.holdArchive(secrets, privateFiles);
+        heldArchive = archive::name;
+        secrets.watch(archive::accept);
         parts.add(follower)
-                .start(held -> users.update(held.getUsers()), held -> apply(held, router));
+                .start(held -> users.update(held.getUsers()), held -> apply(held, router, archive));
         jobs.archiveConfig(() -> archivable);
     }
 
-    private ConfigState apply(ClusterConfig held, Consumer<RouterConfig> router) {
+    private ConfigState apply(
+            ClusterConfig held, Consumer<RouterConfig> router, HeldArchive archive) {
         ConfigState state =
                 ConfigState.newBuilder()
                         .setUsers(updateUsers(held))
                         .setSecrets(secrets.update(held.getSecrets()))
                         .setSettings(settings.update(held.getSettings(), router))
                         .build();
-        if (settings.hasApplied(ClusterSetting.ARCHIVES, held.getSettings())) {
+        if (settings.hasApplied(ClusterSetting.ARCHIVES, held.getSettings())
+                && archive.hasApplied(held.getSecrets().getEntriesMap())) {
             archivable = held;
         }
         return state;
@@ -210,7 +219,13 @@ final class RouterClusterConfig {
                         ArchivesCheck.require(
                                 config().jobs().archives(),
                                 changed.jobs().archives(),
-                                core.map().tables(),
+                                core.map().tables().stream()
+                                        .filter(table ->
+                                                !table.managed()
+                                                        .recovery()
+                                                        .map(Recovery::archive)
+                                                        .equals(Optional.of(heldArchive.get())))
+                                        .toList(),
                                 excludedFrom(changed.jobs().archives()));
                     }
                 });

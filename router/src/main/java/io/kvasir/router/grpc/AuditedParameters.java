@@ -20,7 +20,8 @@ final class AuditedParameters {
             Set.of(
                     "kvasir.v1.LinkRegionRequest.token",
                     "kvasir.v1.PutUsersRequest.document",
-                    "kvasir.v1.ChangeSettingsRequest.set");
+                    "kvasir.v1.ChangeSettingsRequest.set",
+                    "kvasir.v1.ChangeBackupSetupRequest.setup");
 
     private AuditedParameters() {}
 

@@ -47,7 +47,7 @@ public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher
     }
 
     /// Grants the call's action, and returns the receiver of what its audit line shows.
-    private static Consumer<Map<String, ?>> audit(Caller caller) {
+    static Consumer<Map<String, ?>> audit(Caller caller) {
         RequestGuard guard = (RequestGuard) caller.guard();
         guard.require(Permission.kvasir(caller.operation(), Resource.ACCOUNT));
         return changes -> guard.auditParameters(() -> changes);

@@ -8,6 +8,7 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.PeerRoute;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.v1.AddReplicaRequest;
+import io.kvasir.proto.v1.BackupAdminGrpc;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
@@ -91,6 +92,7 @@ final class MethodRules {
         addCluster();
         addConfigChange(ConfigurationGrpc.getPutUsersMethod());
         addConfigChange(ConfigurationGrpc.getChangeSettingsMethod());
+        addConfigChange(BackupAdminGrpc.getChangeBackupSetupMethod());
     }
 
     @SuppressWarnings("unchecked") // `add` pairs each method with a rule for its request type.
@@ -371,6 +373,7 @@ final class MethodRules {
                         MachinesGrpc.getRotateAuthorityMethod(),
                         ConfigurationGrpc.getGetUsersMethod(),
                         ConfigurationGrpc.getListSettingsMethod(),
+                        BackupAdminGrpc.getDescribeBackupSetupMethod(),
                         MaintenanceGrpc.getChangeControlPlaneMethod(),
                         MaintenanceGrpc.getFinalizeUpgradeMethod(),
                         MaintenanceGrpc.getGetDiagnosticsMethod(),

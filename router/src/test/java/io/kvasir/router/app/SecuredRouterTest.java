@@ -38,6 +38,7 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.proto.v1.BackupAdminGrpc;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.CacheGrpc;
@@ -231,6 +232,7 @@ class SecuredRouterTest {
                             BulkOperationsGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
                             ConfigurationGrpc.getServiceDescriptor(),
+                            BackupAdminGrpc.getServiceDescriptor(),
                             MachinesGrpc.getServiceDescriptor(),
                             RegionsGrpc.getServiceDescriptor(),
                             LinkedRegionsGrpc.getServiceDescriptor(),

@@ -47,7 +47,7 @@ public final class Actions {
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
             FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems
-            GetUsers PutUsers ListSettings ChangeSettings
+            GetUsers PutUsers ListSettings ChangeSettings DescribeBackupSetup ChangeBackupSetup
             RemoveMachine CreateJoinToken RevokeJoinTokens SetSharedNames RotateAuthority
             CreateRegionToken RevokeRegionTokens LinkRegion UnlinkRegion
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica

@@ -1,5 +1,6 @@
 package io.kvasir.archive.format;
 
+import com.google.protobuf.ByteString;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,7 +24,8 @@ public final class ArchiveKeys {
     public static final ArchiveKeys NONE = new ArchiveKeys(List.of());
 
     private static final int FILE_BYTES_MAX = 64 << 10;
-    private static final int ID_BYTES = 8;
+    private static final int KEY_BYTES = 32;
+    static final int ID_BYTES = 8;
     private static final int SALT_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -32,6 +35,40 @@ public final class ArchiveKeys {
 
     private ArchiveKeys(List<byte[]> keys) {
         this.keys = keys;
+    }
+
+    /// @throws InvalidArgumentException if a key has the wrong length
+    public static ArchiveKeys of(List<ByteString> keys) {
+        for (ByteString key : keys) {
+            if (key.size() != KEY_BYTES) {
+                throw new InvalidArgumentException(
+                        "a key has " + key.size() + " bytes; it must have " + KEY_BYTES);
+            }
+        }
+        return new ArchiveKeys(keys.stream().map(ByteString::toByteArray).toList());
+    }
+
+    public static ByteString generate() {
+        byte[] key = new byte[KEY_BYTES];
+        SALTS.nextBytes(key);
+        return ByteString.copyFrom(key);
+    }
+
+    public List<ByteString> secrets() {
+        return keys.stream().map(ByteString::copyFrom).toList();
+    }
+
+    /// The keys' ids, which are no secrets: every object starts with that of its key.
+    public List<String> ids() {
+        List<String> ids = new ArrayList<>();
+        try {
+            for (byte[] key : keys) {
+                ids.add(HexFormat.of().formatHex(id(key)));
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("HMAC is not available", e);
+        }
+        return ids;
     }
 
     /// Reads a file with one key of 64 hexadecimal digits per line.

@@ -12,6 +12,7 @@ import io.kvasir.files.TimedFiles;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ArchiveFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,7 @@ public final class BackupStore {
     private final ObjectStore store;
     private final ArchiveKeys keys;
     private final int objectBytes;
+    private final Runnable beforeWrite;
 
     public BackupStore(ObjectStore store, ArchiveKeys keys) {
         this(store, keys, OBJECT_BYTES);
@@ -48,6 +50,12 @@ public final class BackupStore {
     /// @param objectBytes the approximate uncompressed size of data objects, which also bounds the
     ///   memory of readers
     public BackupStore(ObjectStore store, ArchiveKeys keys, int objectBytes) {
+        this(store, keys, objectBytes, () -> {});
+    }
+
+    private BackupStore(
+            ObjectStore store, ArchiveKeys keys, int objectBytes, Runnable beforeWrite) {
+        this.beforeWrite = beforeWrite;
         this.objectBytes = objectBytes;
         this.store = store;
         this.keys = keys;
@@ -64,6 +72,35 @@ public final class BackupStore {
             return TimedFiles.call(file, () -> ArchiveKeys.read(file));
         } catch (IOException e) {
             throw new InvalidArgumentException("cannot read the key file: " + e.getMessage());
+        }
+    }
+
+    /// @param check runs before each write and deletion, and throws to prevent it
+    public BackupStore guardedBy(Runnable check) {
+        return new BackupStore(store, keys, objectBytes, check);
+    }
+
+    public BackupStore withKeys(ArchiveKeys others) {
+        return new BackupStore(store, others, objectBytes, beforeWrite);
+    }
+
+    /// The first key encrypts.
+    public List<String> keyIds() {
+        return keys.ids();
+    }
+
+    /// Returns the id of an object's key; empty if it is missing or not encrypted.
+    Optional<String> keyIdOf(String name) {
+        int end = HEADER_BYTES + ArchiveKeys.ID_BYTES;
+        try (InputStream in = store.open(name)) {
+            byte[] start = in.readNBytes(end);
+            return start.length == end && start[HEADER_BYTES - 1] == 1
+                    ? Optional.of(HexFormat.of().formatHex(start, HEADER_BYTES, end))
+                    : Optional.empty();
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failed(e);
         }
     }
 
@@ -91,6 +128,7 @@ public final class BackupStore {
 
     /// Returns the stored size in bytes.
     int put(String name, MessageLite content) {
+        beforeWrite.run();
         byte[] frame = Zstd.compress(content.toByteArray(), ZSTD_LEVEL);
         byte[] body = keys.isEmpty() ? frame : keys.encrypt(name, frame);
         ByteBuffer object = ByteBuffer.allocate(HEADER_BYTES + body.length + CHECKSUM_BYTES);
@@ -156,6 +194,7 @@ public final class BackupStore {
     }
 
     void delete(String name) {
+        beforeWrite.run();
         try {
             store.delete(name);
         } catch (IOException e) {

@@ -44,7 +44,7 @@ public final class MapCopies {
                 .toList();
     }
 
-    private static String directory(long cluster) {
+    static String directory(long cluster) {
         return ROOT + BackupStore.hex(cluster) + "/";
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.BackupSetup;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -16,6 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkClientException;
 
 /// An object store that the operator configured.
 ///
@@ -33,6 +39,55 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
     /// @throws InvalidArgumentException if the location is invalid; the message does not quote it,
     ///   because it could hold a secret
     public static Archive parse(String name, String location) {
+        return parse(name, location, Optional.empty());
+    }
+
+    /// Opens the archive of `kvasir backup setup`, whose keys are not in a file.
+    ///
+    /// @throws InvalidArgumentException if the location is invalid, or depends on a router's files
+    public static Archive of(BackupSetup setup) {
+        String name = setup.getArchive();
+        String location = setup.getLocation();
+        if (location.matches("(?s)file:[^/].*|.*[?&]key-file=.*|.*\\p{Cntrl}.*")
+                || location.matches(
+                        ".*[?&]credentials=(?!(environment|web-identity|chain|instance|container)(&|$)).*")) {
+            throw invalid(
+                    name, "the location must be absolute, and name no file of keys or credentials");
+        }
+        if (setup.getAccessKeyId().isEmpty() && setup.getSecretAccessKey().isEmpty()) {
+            return parse(name, location);
+        }
+        if (!setup.getAccessKeyId().matches("\\p{Graph}+")
+                || !setup.getSecretAccessKey().matches("\\p{Graph}+")) {
+            throw invalid(
+                    name,
+                    "the access key id and its secret must be printable ASCII without spaces");
+        }
+        return parse(
+                name,
+                location,
+                Optional.of(
+                        AwsBasicCredentials.create(
+                                setup.getAccessKeyId(), setup.getSecretAccessKey())));
+    }
+
+    /// Reads the keys under `[default]` in an AWS credentials file into a setup.
+    ///
+    /// @throws InvalidArgumentException if it has none, or they expire
+    public static BackupSetup.Builder withCredentials(BackupSetup.Builder setup, Path file) {
+        try {
+            if (!(S3ObjectStore.read(file) instanceof AwsBasicCredentials keys)) {
+                throw new InvalidArgumentException(
+                        file + " has a session token, which expires; use a permanent key");
+            }
+            return setup.setAccessKeyId(keys.accessKeyId())
+                    .setSecretAccessKey(keys.secretAccessKey());
+        } catch (SdkClientException e) {
+            throw new InvalidArgumentException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Archive parse(String name, String location, Optional<AwsCredentials> held) {
         String[] parts = location.split("\\?", 2);
         String directory =
                 parts[0].startsWith("file:///")
@@ -57,7 +112,8 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
                                 name,
                                 s3.group(1),
                                 Objects.requireNonNullElse(s3.group(2), ""),
-                                options),
+                                options,
+                                held),
                 Optional.ofNullable(options.get("key-file")).map(Path::of));
     }
 
@@ -70,7 +126,11 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
     }
 
     private static ObjectStore s3(
-            String name, String bucket, String prefix, Map<String, String> options) {
+            String name,
+            String bucket,
+            String prefix,
+            Map<String, String> options,
+            Optional<AwsCredentials> held) {
         String timeout = options.getOrDefault("timeout", "30s");
         if (!timeout.matches("[1-9][0-9]{0,2}s")) {
             throw invalid(name, "timeout is '" + timeout + "'; it must be from 1s to 999s");
@@ -80,7 +140,10 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
                 prefix.isEmpty() ? "" : ObjectKeys.check(prefix) + "/",
                 Optional.ofNullable(options.get("endpoint")).map(url -> endpoint(name, url)),
                 options.getOrDefault("region", "us-east-1"),
-                options.getOrDefault("credentials", "environment"),
+                held.<AwsCredentialsProvider>map(StaticCredentialsProvider::create)
+                        .orElseGet(() ->
+                                S3ObjectStore.provider(
+                                        options.getOrDefault("credentials", "environment"))),
                 Duration.parse("PT" + timeout));
     }
 

@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 public final class Archives implements AutoCloseable {
     public static final Archives NONE = new Archives(List.of());
 
-    private static final Pattern ENTRY = Pattern.compile("(\\w[\\w.-]{0,62})\\s*=\\s*(.+)");
+    public static final String NAME_FORM = "\\w[\\w.-]{0,62}";
+
+    private static final Pattern ENTRY = Pattern.compile("(" + NAME_FORM + ")\\s*=\\s*(.+)");
 
     private final Supplier<List<Archive>> current;
 
@@ -65,6 +67,11 @@ public final class Archives implements AutoCloseable {
             all.add(Archive.parse(parts.group(1), parts.group(2)));
         }
         return new Archives(all);
+    }
+
+    /// Returns the name in an entry of the setting.
+    public static String nameOf(String entry) {
+        return entry.split("=", 2)[0].strip();
     }
 
     public boolean isEmpty() {

@@ -55,14 +55,12 @@ final class S3ObjectStore implements ObjectStore {
     private final String root;
 
     /// @param root empty, or ending in a slash
-    /// @param credentials `environment`, `instance`, `container`, `web-identity`, `chain`, or the
-    ///   path of an AWS credentials file
     S3ObjectStore(
             String bucket,
             String root,
             Optional<URI> endpoint,
             String region,
-            String credentials,
+            AwsCredentialsProvider credentials,
             Duration timeout) {
         this.bucket = bucket;
         this.root = root;
@@ -72,7 +70,7 @@ final class S3ObjectStore implements ObjectStore {
                         // The mode `auto`, which the environment can select, queries instance
                         // metadata.
                         .defaultsMode(DefaultsMode.STANDARD)
-                        .credentialsProvider(provider(credentials))
+                        .credentialsProvider(credentials)
                         // Many S3-compatible stores reject trailing checksums and chunked
                         // signatures.
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -89,7 +87,9 @@ final class S3ObjectStore implements ObjectStore {
         this.client = builder.build();
     }
 
-    private static AwsCredentialsProvider provider(String credentials) {
+    /// @param credentials `environment`, `instance`, `container`, `web-identity`, `chain`, or the
+    ///   path of an AWS credentials file
+    static AwsCredentialsProvider provider(String credentials) {
         return switch (credentials) {
             case "environment" ->
                     AwsCredentialsProviderChain.of(
@@ -104,7 +104,7 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     /// Called for each request, so that the keys can be rotated.
-    private static AwsCredentials read(Path file) {
+    static AwsCredentials read(Path file) {
         try {
             Profile profile =
                     ProfileFile.builder()

@@ -1,9 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
-import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
-import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
@@ -19,8 +17,11 @@ import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.HeldBackupSetup;
+import io.kvasir.proto.internal.v1.RecoveryGap;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.CreateBackupResponse;
@@ -32,8 +33,10 @@ import io.kvasir.proto.v1.DescribeScheduleRequest;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
+import io.kvasir.proto.v1.ListMachinesRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesResponse;
+import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreItemsRequest;
@@ -54,11 +57,9 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +67,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The facade of backups and point-in-time recovery, with one method per call of
 /// `kvasir.v1.Backups`. Methods block until the caller's deadline at most, and throw
@@ -74,6 +76,7 @@ public final class Backups implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration COMPLETION_WAIT = Duration.ofSeconds(2);
     private static final Duration FIRST_BASE_WAIT = Duration.ofSeconds(5);
+    private static final Duration CHECK_PAUSE = Duration.ofMillis(200);
     private static final int DAYS_MAX = 35;
     private static final Pattern NAME = Pattern.compile("[\\w.-]{3,255}");
     static final DateTimeFormatter DEFAULT_NAME =
@@ -102,8 +105,8 @@ public final class Backups implements AutoCloseable {
     private final Semaphore itemRestores = new Semaphore(1, true);
     private long clockUpdatedNanos;
     private volatile Optional<Schedule> schedule = Optional.empty();
-    private volatile Optional<Archive> defaultArchive = Optional.empty();
-    private volatile SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
+    private volatile OpenArchives open = OpenArchives.NONE;
+    private volatile List<RecoveryGap> gaps = List.of();
     private volatile Supplier<List<HealthProblem>> problems = List::of;
 
     /// @param data enforces the callers' policies, for [#restoreItems]
@@ -118,7 +121,7 @@ public final class Backups implements AutoCloseable {
                         new ClusterTables(managed, core::map, clock),
                         core.bulk(),
                         jobs,
-                        () -> stores,
+                        () -> open.stores(),
                         new SecureRandom(),
                         INTERVAL,
                         this::parts);
@@ -146,16 +149,29 @@ public final class Backups implements AutoCloseable {
 
     /// Replaces the archives. Running jobs continue in the archive of the same name.
     ///
+    /// @param held if it has an active setup, that describes the first archive
     /// @throws InvalidArgumentException if a key file is unusable; nothing is changed
-    public void use(Archives archives) {
-        SequencedMap<String, BackupStore> opened = new LinkedHashMap<>();
-        archives.all().forEach(archive -> opened.put(archive.name(), BackupStore.of(archive)));
-        stores = opened;
-        defaultArchive = archives.all().stream().findFirst();
+    public void use(Archives archives, HeldBackupSetup held) {
+        open = OpenArchives.of(archives, held, () -> core.map().cluster());
+    }
+
+    /// Whether `kvasir backup setup` was used.
+    public boolean isSetUp() {
+        return open.setup().isPresent();
+    }
+
+    /// Whether this router has the right archive and key for a job.
+    public boolean allows(Job job) {
+        return open.allows(job);
+    }
+
+    public void check(SelfCheck.Builder check) {
+        open.checked().forEach(each -> check.addArchives(each.view()));
+        check.addAllRecoveryGaps(gaps);
     }
 
     public boolean hasArchives() {
-        return !stores.isEmpty();
+        return !open.archives().isEmpty();
     }
 
     /// Keeps a copy of the cluster's users and settings in the default archive, if that is
@@ -167,11 +183,10 @@ public final class Backups implements AutoCloseable {
                 Duration.ofSeconds(1),
                 () -> {
                     ClusterConfig config = source.get();
-                    Optional<Archive> first = defaultArchive;
-                    if (first.isPresent() && !List.of(first, config).equals(copied.get())) {
-                        // Reads the key file again, so that new secrets never get a replaced key.
-                        ConfigCopies.write(BackupStore.of(first.get()), config);
-                        copied.set(List.of(first, config));
+                    OpenArchives now = open;
+                    if (!now.archives().isEmpty() && !List.of(now, config).equals(copied.get())) {
+                        ConfigCopies.write(now.rereadDefault(), config);
+                        copied.set(List.of(now, config));
                     }
                 });
     }
@@ -222,6 +237,51 @@ public final class Backups implements AutoCloseable {
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
         threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
+        startChecks();
+    }
+
+    private void startChecks() {
+        threads.repeat(
+                "check the default archive",
+                CHECK_PAUSE,
+                () -> poll(open.checked().stream().limit(1)));
+        threads.repeat(
+                "check the other archives",
+                CHECK_PAUSE,
+                () -> poll(open.checked().stream().skip(1)));
+        DefaultRecovery recovery = new DefaultRecovery(managed, context.random());
+        threads.repeat(
+                "switch recovery on for new tables",
+                Duration.ofMillis(500),
+                () -> open.setup().ifPresent(setup -> recovery.enable(core.map(), setup)));
+        threads.repeat("find gaps in recovery", Duration.ofSeconds(10), this::findGaps);
+    }
+
+    private void poll(Stream<CheckedArchive> archives) {
+        archives.forEach(each -> each.poll(this::sharedNames, context::nowMs));
+    }
+
+    private Optional<List<String>> sharedNames() {
+        return core.controlPlane()
+                .call(
+                        MachinesGrpc.getListMachinesMethod(),
+                        ListMachinesRequest.getDefaultInstance(),
+                        false,
+                        Deadline.after(2, TimeUnit.SECONDS))
+                .<Optional<List<String>>>thenApply(list -> Optional.of(list.getSharedNamesList()))
+                .exceptionally(_ -> Optional.empty())
+                .join();
+    }
+
+    private void findGaps() {
+        var tables =
+                core.map().tables().stream()
+                        .filter(table -> table.managed().recovery().isPresent())
+                        .toList();
+        gaps =
+                tables.isEmpty()
+                        ? List.of()
+                        : RecoveryGaps.of(tables, context.jobs().upcoming(), context.nowMs());
     }
 
     /// A slow response fails, because it would set the time back.
@@ -240,7 +300,7 @@ public final class Backups implements AutoCloseable {
 
     /// The age of the newest restorable state and the schedule's warnings, as of a few seconds ago.
     public List<HealthProblem> scheduleProblems() {
-        return ScheduleHealth.of(schedules.status(), false);
+        return ScheduleHealth.of(schedules.status(), isSetUp());
     }
 
     public ScheduleStatus describeSchedule(DescribeScheduleRequest request, Caller caller) {
@@ -384,7 +444,7 @@ public final class Backups implements AutoCloseable {
         LiveTable live = context.existing(request.getTable(), caller);
         var table = ClusterCodec.fromWire(live.definition());
         if (!request.getEnabled()) {
-            return live.hasRecovery() ? managed.disableRecovery(table, caller) : table;
+            return live.hasRecovery() || isSetUp() ? managed.disableRecovery(table, caller) : table;
         }
         String archive =
                 context.archive(

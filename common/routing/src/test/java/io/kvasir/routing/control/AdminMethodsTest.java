@@ -3,6 +3,7 @@ package io.kvasir.routing.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.MethodDescriptor;
+import io.kvasir.proto.v1.BackupAdminGrpc;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
@@ -23,6 +24,7 @@ class AdminMethodsTest {
                             ClusterGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
                             ConfigurationGrpc.getServiceDescriptor(),
+                            BackupAdminGrpc.getServiceDescriptor(),
                             MachinesGrpc.getServiceDescriptor(),
                             LinkedRegionsGrpc.getServiceDescriptor(),
                             BackupsGrpc.getServiceDescriptor(),

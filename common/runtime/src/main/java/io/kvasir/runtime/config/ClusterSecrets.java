@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 /// (decision 58). Nodes and archives get no copy, and no API may return one. Note that a
 /// [ByteString] prints its content.
 public interface ClusterSecrets {
+    /// The name of the entry of `kvasir backup setup`.
+    String BACKUP = "backup";
+
     /// The limit for all names and values together.
     int BYTES_MAX = 500_000;
 

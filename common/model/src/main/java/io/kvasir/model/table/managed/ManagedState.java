@@ -15,6 +15,7 @@ import java.util.Optional;
 ///   archived
 /// @param rulesVersion the first version of the table's rules that reflects this state
 /// @param rulesPending whether some partitions may still lack that version
+/// @param declinesRecovery whether it has opted out of the recovery of `kvasir backup setup`
 @RecordBuilder
 public record ManagedState(
         Optional<Recovery> recovery,
@@ -25,7 +26,8 @@ public record ManagedState(
         List<StrongReplica> strongReplicas,
         Optional<Instant> retainedUntil,
         long rulesVersion,
-        boolean rulesPending)
+        boolean rulesPending,
+        boolean declinesRecovery)
         implements ManagedStateBuilder.With {
     public static final ManagedState NONE =
             new ManagedState(
@@ -37,6 +39,7 @@ public record ManagedState(
                     List.of(),
                     Optional.empty(),
                     0,
+                    false,
                     false);
 
     public ManagedState {
@@ -47,6 +50,10 @@ public record ManagedState(
     /// Whether the table is a replica of a multi-active global table.
     public boolean isReplicated() {
         return replication.filter(each -> each.origin() != 0).isPresent();
+    }
+
+    public boolean awaitsDefaultRecovery() {
+        return recovery.isEmpty() && !declinesRecovery;
     }
 
     /// @param job empty for none

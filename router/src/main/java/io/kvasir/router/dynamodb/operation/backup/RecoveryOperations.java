@@ -86,7 +86,12 @@ public final class RecoveryOperations {
                                         by ->
                                                 strong.requestRecovery(
                                                         table, call.region().get(), enables, by));
-        boolean changes = enables || (!isWanted && table.managed().recovery().isPresent());
+        // Also if recovery is not on yet, because the table then opts out of the default.
+        boolean changes =
+                enables
+                        || (!isWanted
+                                && (table.managed().recovery().isPresent()
+                                        || calls.backups().filter(Backups::isSetUp).isPresent()));
         return description(
                 changes
                         ? calls.run(call, (backups, by) -> backups.updateRecovery(update, by))

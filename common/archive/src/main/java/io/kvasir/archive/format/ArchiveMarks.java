@@ -1,0 +1,187 @@
+package io.kvasir.archive.format;
+
+import io.kvasir.proto.internal.v1.ArchivedSetup;
+import java.io.UncheckedIOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// The objects by which a cluster's routers agree on an archive and its key (decision 58).
+///
+/// Each router has its own key file and mount, and can read back whatever it has written. A router
+/// with another key, or with a directory that is not shared, therefore notices nothing, and only a
+/// restore fails. So routers leave *marks* beside the cluster's maps. Their names are their only
+/// content, which makes them readable without a key:
+///
+/// - `id-RANDOM` identifies the archive. Routers that list different ones do not share it.
+/// - `key-NUMBER-KEYID` claims a key before the first object is encrypted with it. The claim with
+///   the highest number is the *required* key. A router that lacks it must not write, and one that
+///   has it may claim another.
+/// - `successor-CLUSTER` names a cluster that was rebuilt from this one.
+///
+/// Stores have no conditional writes, so two routers can claim one number for different keys. Each
+/// lists the marks again after its claim, and withdraws it if it sees the other. At least one of
+/// them does.
+///
+/// Example: the required key is A. An operator adds B as the last line of all key files, which
+/// changes nothing, and then moves it to the first line on one router. That router claims B. The
+/// others have B too, so they continue. A router that never got B stops writing.
+public record ArchiveMarks(BackupStore archive, long cluster) {
+    private static final String IDENTITY = "id-";
+    private static final String SUCCESSOR = "successor-";
+    private static final String SETUP = "setup";
+    private static final String CLAIM_FORM = "key-[0-9]{6}-[0-9a-f]{16}";
+    private static final int NUMBER_START = "key-".length();
+    private static final int KEY_START = "key-000000-".length();
+
+    /// The sorted names in the cluster's directory.
+    public record Listing(List<String> names) {
+        /// Empty if there is none yet. Of several that were created at once, the first counts.
+        public String identity() {
+            return after(IDENTITY).findFirst().orElse("");
+        }
+
+        public List<Long> successors() {
+            return after(SUCCESSOR)
+                    .filter(id -> id.matches("[0-9a-f]{16}"))
+                    .map(HexFormat::fromHexDigitsToLong)
+                    .toList();
+        }
+
+        public boolean hasSetup() {
+            return names.contains(SETUP);
+        }
+
+        private Stream<String> after(String prefix) {
+            return names.stream()
+                    .filter(name -> name.startsWith(prefix))
+                    .map(name -> name.substring(prefix.length()));
+        }
+
+        private Stream<String> claims() {
+            return names.stream().filter(name -> name.matches(CLAIM_FORM));
+        }
+
+        private static int number(String claim) {
+            return Integer.parseInt(claim, NUMBER_START, KEY_START - 1, 10);
+        }
+
+        private int newest() {
+            return claims().mapToInt(Listing::number).max().orElse(0);
+        }
+
+        private List<String> keys(int number) {
+            return claims().filter(claim -> number(claim) == number)
+                    .map(claim -> claim.substring(KEY_START))
+                    .toList();
+        }
+    }
+
+    /// Such as `maps/0123456789abcdef/`.
+    public String directory() {
+        return MapCopies.directory(cluster);
+    }
+
+    public Listing list() {
+        return new Listing(archive.list(directory()));
+    }
+
+    /// Returns the id of the required key, if the store lacks it. Releases before 0.6.0 claimed no
+    /// keys, so until the first claim, the key of the newest map counts.
+    public Optional<String> missingKey(Listing marks) {
+        List<String> own = archive.keyIds();
+        List<String> required =
+                marks.newest() > 0 || own.isEmpty()
+                        ? marks.keys(marks.newest())
+                        : marks.names().reversed().stream()
+                                .filter(name -> name.matches("[0-9a-f]{16}"))
+                                .limit(1)
+                                .flatMap(name -> archive.keyIdOf(directory() + name).stream())
+                                .toList();
+        return required.stream().filter(id -> !own.contains(id)).findFirst();
+    }
+
+    /// Whether a later claim has replaced the store's first key.
+    public boolean encryptsWithOldKey(Listing marks) {
+        String key = archive.keyIds().getFirst();
+        return marks.claims().anyMatch(claim -> claim.endsWith(key))
+                && !marks.keys(marks.newest()).contains(key);
+    }
+
+    /// Returns the marks after giving the archive an identity, if it has none.
+    public Listing identify(Listing marks) {
+        if (!marks.identity().isEmpty()) {
+            return marks;
+        }
+        archive.mark(directory() + IDENTITY + UUID.randomUUID());
+        return list();
+    }
+
+    /// Returns the marks after claiming the store's first key, if that was never claimed. Call it
+    /// only if no key is missing.
+    ///
+    /// @return empty if the claim was withdrawn
+    public Optional<Listing> claim(Listing marks) {
+        Optional<String> key = archive.keyIds().stream().findFirst();
+        if (key.isEmpty() || marks.claims().anyMatch(claim -> claim.endsWith(key.get()))) {
+            return Optional.of(marks);
+        }
+        int number = marks.newest() + 1;
+        String claim = directory() + String.format(Locale.ROOT, "key-%06d-%s", number, key.get());
+        archive.mark(claim);
+        Listing after = list();
+        if (archive.keyIds().containsAll(after.keys(number))) {
+            return Optional.of(after);
+        }
+        archive.delete(claim);
+        return Optional.empty();
+    }
+
+    /// Stores what a rebuild needs, and tells the readers of the predecessor's marks.
+    public void writeSetup(ArchivedSetup setup) {
+        ArchivedSetup.Builder stored = setup.toBuilder();
+        stored.getSetupBuilder().clearAccessKeyId().clearSecretAccessKey();
+        archive.put(directory() + SETUP, stored.build());
+        if (setup.getSetup().hasRebuild() && !setup.getSetup().getRebuild().getIsCopy()) {
+            archive.mark(
+                    MapCopies.directory(setup.getSetup().getRebuild().getSourceCluster())
+                            + SUCCESSOR
+                            + BackupStore.hex(cluster));
+        }
+    }
+
+    public ArchivedSetup readSetup() {
+        return archive.getAuthentic(directory() + SETUP, ArchivedSetup.parser());
+    }
+
+    /// Writes the object that [#test] looks for. It is not encrypted.
+    public void putProbe(String revision) {
+        archive.withKeys(ArchiveKeys.NONE).mark(probe(revision));
+    }
+
+    public void deleteProbe(String revision) {
+        archive.delete(probe(revision));
+    }
+
+    /// Writes, lists, reads and deletes an object.
+    ///
+    /// @return whether the store has the probe that another router wrote
+    /// @throws UncheckedIOException if the store fails
+    public boolean test(String revision) {
+        String own = revision + "-" + UUID.randomUUID();
+        putProbe(own);
+        try {
+            var _ = archive.get(probe(own), ArchivedSetup.parser());
+            return archive.list(directory()).contains("probe-" + revision);
+        } finally {
+            deleteProbe(own);
+        }
+    }
+
+    private String probe(String revision) {
+        return directory() + "probe-" + revision;
+    }
+}

@@ -1,0 +1,100 @@
+package io.kvasir.archive.setup;
+
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.v1.BackupSetup.Rebuild;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// A cluster as its archive describes it. Methods only read, and throw as [BackupStore] does.
+///
+/// @param store has all keys of the cluster, including those that its recovery file lacks
+public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore store) {
+    /// @throws InvalidArgumentException if the file does not fit the archive
+    public static ArchivedCluster open(ObjectStore objects, RecoveryFile file, ClusterId id) {
+        BackupStore store = new BackupStore(objects, ArchiveKeys.of(file.access().getKeysList()));
+        ArchiveMarks marks = new ArchiveMarks(store, id.value());
+        ArchiveMarks.Listing listing = marks.list();
+        if (!listing.hasSetup()) {
+            throw new InvalidArgumentException(
+                    "%s holds no backups of cluster %s; the recovery file belongs to another archive, or its location has changed"
+                            .formatted(objects, id));
+        }
+        marks.missingKey(listing)
+                .ifPresent(key -> {
+                    throw new InvalidArgumentException(
+                            "the recovery file is outdated or wrong: cluster %s encrypts with the key %s, and the file has only %s; use the file of the last `kvasir backup setup`"
+                                    .formatted(id, key, String.join(", ", store.keyIds())));
+                });
+        ArchivedSetup archived = marks.readSetup();
+        return new ArchivedCluster(
+                id, archived, store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())));
+    }
+
+    /// Finds the cluster that a recovery file stands for. That is the file's own cluster, unless
+    /// another was rebuilt from it: the file stays valid for that one, whose data is newer.
+    ///
+    /// @param ignored the cluster that is being rebuilt
+    /// @throws InvalidArgumentException if the file does not fit, or the archive cannot tell which
+    ///   cluster has the newest data
+    public static ArchivedCluster latest(ObjectStore objects, RecoveryFile file, long ignored) {
+        List<ArchivedCluster> candidates = new ArrayList<>();
+        open(objects, file, file.cluster())
+                .collect(
+                        objects,
+                        file,
+                        new HashSet<>(List.of(ignored, file.cluster().value())),
+                        candidates);
+        if (candidates.size() > 1) {
+            throw new InvalidArgumentException(
+                    "the recovery file fits several clusters, because a rebuild was not finished or an old cluster ran again: %s; choose one with --cluster"
+                            .formatted(
+                                    candidates.stream()
+                                            .map(ArchivedCluster::toString)
+                                            .collect(Collectors.joining(", "))));
+        }
+        return candidates.getFirst();
+    }
+
+    private void collect(
+            ObjectStore objects,
+            RecoveryFile file,
+            Set<Long> seen,
+            List<ArchivedCluster> candidates) {
+        boolean isSuperseded = false;
+        for (long successor : new ArchiveMarks(store, id.value()).list().successors()) {
+            if (seen.add(successor)) {
+                ArchivedCluster next = open(objects, file, new ClusterId(successor));
+                Rebuild rebuild = next.archived.getSetup().getRebuild();
+                isSuperseded |=
+                        rebuild.getStage() == Rebuild.Stage.COMPLETE
+                                && rebuild.getSourceWrittenAtMs() == archived.getWrittenAtMs();
+                next.collect(objects, file, seen, candidates);
+            }
+        }
+        if (!isSuperseded) {
+            candidates.add(this);
+        }
+    }
+
+    /// Whether one of its routers has written to the archive since this was read.
+    public boolean hasWrittenSince() {
+        return new ArchiveMarks(store, id.value()).readSetup().getWrittenAtMs()
+                != archived.getWrittenAtMs();
+    }
+
+    /// Omits the secrets.
+    @Override
+    public String toString() {
+        return id + " (last seen " + Instant.ofEpochMilli(archived.getWrittenAtMs()) + ")";
+    }
+}

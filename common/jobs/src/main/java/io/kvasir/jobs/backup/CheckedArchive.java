@@ -1,0 +1,190 @@
+package io.kvasir.jobs.backup;
+
+import io.kvasir.archive.format.ArchiveMarks;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.proto.internal.v1.ArchiveView;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.v1.BackupSetup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One archive of a router, which the router writes to only if the [ArchiveMarks] allow it.
+///
+/// The marks are read before the first write, and then at growing intervals of up to 30 seconds. A
+/// store that fails changes no verdict, because its jobs fail by themselves. The archive of `kvasir
+/// backup setup` got its identity from that command, so a router that finds none there has the
+/// wrong directory. Each check of that archive also stores what a rebuild needs.
+final class CheckedArchive {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckedArchive.class);
+    private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+    private static final long BLOCKED_PAUSE_NANOS_MAX = Duration.ofSeconds(4).toNanos();
+
+    /// How long jobs wait for the first check, so that a hanging store still shows in their errors.
+    private static final long FIRST_CHECK_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+    private static final int FAILURES_REPORTED_MIN = 4;
+
+    private final BackupStore unguarded;
+    private final BackupStore guarded;
+    private final Optional<BackupSetup> setup;
+    private final boolean isDefault;
+    private final LongSupplier cluster;
+    private final long openedNanos = System.nanoTime();
+    private volatile ArchiveView view;
+    private volatile boolean wasTried;
+    private volatile boolean isClaimed;
+    private long dueNanos = openedNanos;
+    private long pauseNanos = PAUSE_NANOS_MIN;
+    private int failures;
+
+    /// @param setup present if the cluster holds this archive's key
+    /// @param cluster 0 while it is unknown
+    CheckedArchive(
+            String name,
+            BackupStore store,
+            Optional<BackupSetup> setup,
+            boolean isDefault,
+            LongSupplier cluster) {
+        this.unguarded = store;
+        this.guarded = store.guardedBy(this::requireUsable);
+        this.setup = setup;
+        this.isDefault = isDefault;
+        this.cluster = cluster;
+        view =
+                ArchiveView.newBuilder()
+                        .setName(name)
+                        .setIsHeld(setup.isPresent())
+                        .addAllKeyIds(store.keyIds().stream().sorted().distinct().toList())
+                        .build();
+    }
+
+    /// Its writes fail unless this router has the right archive and key.
+    BackupStore store() {
+        return guarded;
+    }
+
+    ArchiveView view() {
+        return view;
+    }
+
+    boolean allowsJobs() {
+        return view.getMismatch().isEmpty()
+                && (wasTried || System.nanoTime() - openedNanos > FIRST_CHECK_NANOS_MAX);
+    }
+
+    /// @throws UncheckedIOException if this router must not write to the archive
+    void requireUsable() {
+        if (!isClaimed && view.getMismatch().isEmpty() && cluster.getAsLong() != 0) {
+            var _ = check(true);
+        }
+        String mismatch = view.getMismatch();
+        if (!mismatch.isEmpty()) {
+            String message =
+                    "this router cannot use the archive " + view.getName() + ": " + mismatch;
+            throw new UncheckedIOException(message, new IOException(message));
+        }
+    }
+
+    /// Checks the archive if that is due. Called by one thread. Only the default archive is marked
+    /// unasked, because another may be a source of imports.
+    ///
+    /// @param sharedNames empty if they cannot be read now
+    void poll(Supplier<Optional<List<String>>> sharedNames, LongSupplier nowMs) {
+        if (!isDefault && !isClaimed && !unguarded.isEncrypted() && view.getMismatch().isEmpty()) {
+            wasTried = true;
+            return;
+        }
+        if (System.nanoTime() - dueNanos < 0 || cluster.getAsLong() == 0) {
+            return;
+        }
+        ArchiveView before = view;
+        try {
+            ArchiveMarks.Listing listing = check(isDefault || isClaimed);
+            wasTried = true;
+            // A router that has missed a rotation would lock the new recovery file out.
+            if (setup.isPresent()
+                    && view.getMismatch().isEmpty()
+                    && !marks().encryptsWithOldKey(listing)) {
+                writeSetup(setup.get(), listing, sharedNames.get(), nowMs.getAsLong());
+            }
+            failures = 0;
+            view = view.toBuilder().clearError().build();
+        } catch (RuntimeException e) {
+            wasTried = true;
+            LOG.debug("Cannot check the archive {}: {}", view.getName(), e.getMessage());
+            if (++failures >= FAILURES_REPORTED_MIN && setup.isPresent()) {
+                view = view.toBuilder().setError(String.valueOf(e.getMessage())).build();
+            }
+        }
+        boolean isWell = view.getMismatch().isEmpty() && (failures == 0 || setup.isEmpty());
+        pauseNanos =
+                view.equals(before)
+                        ? Math.min(
+                                2 * pauseNanos, isWell ? PAUSE_NANOS_MAX : BLOCKED_PAUSE_NANOS_MAX)
+                        : PAUSE_NANOS_MIN;
+        dueNanos = System.nanoTime() + pauseNanos;
+    }
+
+    private ArchiveMarks marks() {
+        return new ArchiveMarks(unguarded, cluster.getAsLong());
+    }
+
+    private ArchiveMarks.Listing check(boolean writes) {
+        ArchiveMarks marks = marks();
+        ArchiveMarks.Listing listing = marks.list();
+        String mismatch =
+                marks.missingKey(listing)
+                        .map(key ->
+                                "it lacks the key "
+                                        + key
+                                        + " that "
+                                        + marks.directory()
+                                        + " requires")
+                        .orElse("");
+        if (setup.isPresent() && listing.identity().isEmpty()) {
+            mismatch = "it does not find what `kvasir backup setup` wrote to " + marks.directory();
+        }
+        if (mismatch.isEmpty() && writes) {
+            Optional<ArchiveMarks.Listing> claimed = marks.claim(marks.identify(listing));
+            listing = claimed.orElse(listing);
+            mismatch = claimed.isEmpty() ? "another router has claimed a different key" : "";
+        }
+        if (!mismatch.isEmpty() && !mismatch.equals(view.getMismatch())) {
+            LOG.warn("This router takes no jobs on the archive {}: {}", view.getName(), mismatch);
+        }
+        view =
+                view.toBuilder()
+                        .setIdentity(listing.identity())
+                        .setMismatch(mismatch)
+                        .clearSuccessors()
+                        .addAllSuccessors(listing.successors())
+                        .build();
+        isClaimed = mismatch.isEmpty() && writes;
+        return listing;
+    }
+
+    private void writeSetup(
+            BackupSetup held,
+            ArchiveMarks.Listing listing,
+            Optional<List<String>> names,
+            long nowMs) {
+        marks().writeSetup(
+                        ArchivedSetup.newBuilder()
+                                .setSetup(held)
+                                .setWrittenAtMs(nowMs)
+                                .addAllSharedNames(
+                                        names.orElseGet(() ->
+                                                listing.hasSetup()
+                                                        ? marks().readSetup().getSharedNamesList()
+                                                        : List.of()))
+                                .build());
+    }
+}

@@ -1,0 +1,76 @@
+package io.kvasir.jobs.backup;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.Archive;
+import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.Job;
+import io.kvasir.proto.internal.v1.HeldBackupSetup;
+import io.kvasir.proto.v1.BackupSetup;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/// The archives that a router uses, with their keys. The first is the default.
+///
+/// @param setup present if the first is that of `kvasir backup setup`
+record OpenArchives(
+        List<Archive> archives,
+        List<CheckedArchive> checked,
+        SequencedMap<String, BackupStore> stores,
+        Optional<BackupSetup> setup) {
+    static final OpenArchives NONE =
+            new OpenArchives(List.of(), List.of(), new LinkedHashMap<>(), Optional.empty());
+
+    /// Reads the key files, but does not access the stores.
+    static OpenArchives of(Archives archives, HeldBackupSetup held, LongSupplier cluster) {
+        Optional<BackupSetup> setup = Optional.of(held.getActive()).filter(_ -> held.hasActive());
+        List<ByteString> keys =
+                Stream.concat(
+                                held.getActive().getKeysList().stream(),
+                                held.getProposed().getKeysList().stream())
+                        .distinct()
+                        .toList();
+        List<Archive> all = archives.all();
+        List<CheckedArchive> checked =
+                all.stream()
+                        .map(archive -> {
+                            boolean isFirst = archive.equals(all.getFirst());
+                            return new CheckedArchive(
+                                    archive.name(),
+                                    isFirst && setup.isPresent()
+                                            ? new BackupStore(archive.store(), ArchiveKeys.of(keys))
+                                            : BackupStore.of(archive),
+                                    setup.filter(_ -> isFirst),
+                                    isFirst,
+                                    cluster);
+                        })
+                        .toList();
+        SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
+        checked.forEach(each -> stores.put(each.view().getName(), each.store()));
+        return new OpenArchives(all, checked, stores, setup);
+    }
+
+    /// Returns the default archive with the keys that its file has now, so that new secrets never
+    /// get a replaced key.
+    BackupStore rereadDefault() {
+        return setup.isPresent()
+                ? checked.getFirst().store()
+                : BackupStore.of(archives.getFirst()).guardedBy(checked.getFirst()::requireUsable);
+    }
+
+    /// A mismatch of the default archive excludes all jobs. One of another archive must not stop
+    /// the rest, so it excludes the jobs whose id ends in its name. The other jobs on that archive
+    /// fail at their first write, and so pass to another router.
+    boolean allows(Job job) {
+        return checked.stream()
+                .filter(each ->
+                        each.equals(checked.getFirst())
+                                || ("/" + job.id()).endsWith("/" + each.view().getName()))
+                .allMatch(CheckedArchive::allowsJobs);
+    }
+}

@@ -1,0 +1,368 @@
+package io.kvasir.router.config;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.store.Archives;
+import io.kvasir.jobs.backup.Backups;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.managed.Recovery;
+import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
+import io.kvasir.proto.internal.v1.DescribeSecretsRequest;
+import io.kvasir.proto.internal.v1.HeldBackupSetup;
+import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.BackupSetupStatus;
+import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.RoutingCore;
+import io.kvasir.runtime.config.ClusterSecrets;
+import io.kvasir.runtime.config.Progress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The change of the archive, key and credentials that the cluster holds (decision 58).
+///
+/// A setup that one router cannot use would fail its jobs, and a key that one router lacks would
+/// fail its restores. So a change has two steps, each a compare-and-set of the secret `backup`:
+///
+/// 1. *Propose.* This router checks the archive, leaves a probe in it, and stores the new setup
+///    beside the active one. Every router tests it, and can read with its key from then on.
+/// 2. *Activate*, once all running routers have passed. If one has not, the proposal is withdrawn.
+///
+/// Invariants: no key is ever dropped, and nothing is encrypted with a proposed key. A proposal
+/// whose router died is therefore harmless, and the next change replaces it.
+///
+/// Example: two operators rotate the key at once. The second proposal replaces the first, whose
+/// activation then fails. Only the second operator is told that the new recovery file is valid.
+///
+/// @param setting the entries of the setting `archives`
+public record BackupSetupEditor(
+        ClusterSecrets secrets,
+        HeldArchive archive,
+        Backups backups,
+        RoutingCore core,
+        Supplier<List<String>> setting) {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupSetupEditor.class);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(12);
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final int KEYS_MAX = 1000;
+    private static final int TEXT_CHARS_MAX = 2048;
+
+    public BackupSetupStatus describe() {
+        return status(HeldArchive.parse(secrets.read(CALL_TIMEOUT)));
+    }
+
+    private BackupSetupStatus status(HeldBackupSetup held) {
+        var status = BackupSetupStatus.newBuilder().setCluster(core.map().cluster());
+        if (status.getCluster() == 0) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE, "the cluster is still starting");
+        }
+        if (held.hasActive()) {
+            status.addAllKeyIds(ArchiveKeys.of(held.getActive().getKeysList()).ids())
+                    .setSetup(
+                            held.getActive().toBuilder()
+                                    .clearKeys()
+                                    .clearAccessKeyId()
+                                    .clearSecretAccessKey());
+        }
+        return status.build();
+    }
+
+    /// @param audit receives the change without its secrets, once it is known to be valid
+    public BackupSetupStatus change(
+            BackupSetup wanted, Caller caller, Consumer<Map<String, ?>> audit) {
+        HeldBackupSetup before = HeldArchive.parse(secrets.read(CALL_TIMEOUT));
+        var _ = status(before);
+        BackupSetup valid = validated(wanted, before.getActive());
+        try (Archives opened = archive.open(valid)) {
+            audit.accept(
+                    Map.of(
+                            "archive", valid.getArchive(),
+                            "location", valid.getLocation(),
+                            "keyId", ArchiveKeys.of(valid.getKeysList()).ids().getFirst(),
+                            "recoveryDays", valid.getRecoveryDays()));
+            boolean isInPlace = isInPlace(valid, before);
+            BackupSetup next =
+                    before.hasActive()
+                            ? valid
+                            : within(caller, () -> resumed(archive.marks(opened, valid), valid));
+            ArchiveMarks marks = archive.marks(opened, next);
+            within(caller, () -> prepare(marks, next, isInPlace));
+            HeldBackupSetup proposal = before.toBuilder().setProposed(next).build();
+            try {
+                var _ = replace(before, proposal);
+                requirePassed(share(caller.deadline(), 2));
+                within(caller, () -> marks.identify(marks.list()));
+            } catch (RuntimeException e) {
+                quietly(() -> replace(proposal, before.toBuilder().clearProposed().build()));
+                throw e;
+            } finally {
+                quietly(() -> within(caller, () -> removeProbe(marks, next)));
+            }
+            return activate(proposal, marks, caller);
+        }
+    }
+
+    private static BackupSetup validated(BackupSetup wanted, BackupSetup active) {
+        if (!wanted.getRevision().equals(active.getRevision())) {
+            throw new RequestFailedException(
+                    ErrorCode.CONDITION_FAILED,
+                    "another change of the backup setup came first; repeat the command");
+        }
+        List<ByteString> keys =
+                Stream.concat(wanted.getKeysList().stream(), active.getKeysList().stream())
+                        .distinct()
+                        .toList();
+        require(
+                wanted.getKeysCount() > 0 && keys.size() <= KEYS_MAX,
+                "the setup has "
+                        + keys.size()
+                        + " keys; it needs one, and holds at most "
+                        + KEYS_MAX);
+        var _ = ArchiveKeys.of(keys);
+        require(
+                wanted.getArchive().matches(Archives.NAME_FORM),
+                "the archive's name must be up to 63 letters, digits, '_', '.' and '-'");
+        require(
+                active.getArchive().isEmpty() || active.getArchive().equals(wanted.getArchive()),
+                "the archive is named " + active.getArchive() + ", which cannot be changed");
+        require(
+                wanted.getRecoveryDays() >= 0 && wanted.getRecoveryDays() <= Recovery.DAYS_MAX,
+                "the recovery period is %d days; it must be from 0 to %d"
+                        .formatted(wanted.getRecoveryDays(), Recovery.DAYS_MAX));
+        require(
+                Stream.of(
+                                wanted.getLocation(),
+                                wanted.getAccessKeyId(),
+                                wanted.getSecretAccessKey())
+                        .allMatch(text -> text.length() <= TEXT_CHARS_MAX),
+                "the location and each credential must have at most "
+                        + TEXT_CHARS_MAX
+                        + " characters");
+        return wanted.toBuilder()
+                .clearKeys()
+                .addAllKeys(keys)
+                .setRevision(UUID.randomUUID().toString())
+                .build();
+    }
+
+    private static void require(boolean holds, String rule) {
+        if (!holds) {
+            throw new InvalidArgumentException(rule);
+        }
+    }
+
+    /// Whether the routers already know this directory or bucket under this name.
+    private boolean isInPlace(BackupSetup next, HeldBackupSetup before) {
+        if (before.hasActive()) {
+            return before.getActive().getLocation().equals(next.getLocation());
+        }
+        Optional<String> named =
+                setting.get().stream()
+                        .filter(entry -> Archives.nameOf(entry).equals(next.getArchive()))
+                        .findFirst();
+        require(
+                named.map(entry -> place(entry.split("=", 2)[1]).equals(place(next.getLocation())))
+                        .orElse(true),
+                "the setting archives has another location for the name "
+                        + next.getArchive()
+                        + "; pass that location, or choose another name with --name");
+        return named.isPresent();
+    }
+
+    private static String place(String location) {
+        return location.strip().replaceAll("\\?.*", "").replaceAll("/+", "/").replaceAll("/$", "");
+    }
+
+    /// Adds what only the archive still knows, if a recovery has lost the cluster's secrets.
+    private static BackupSetup resumed(ArchiveMarks marks, BackupSetup next) {
+        ArchiveMarks.Listing listing = marks.list();
+        if (!listing.hasSetup() || marks.missingKey(listing).isPresent()) {
+            return next;
+        }
+        BackupSetup archived = marks.readSetup().getSetup();
+        BackupSetup.Builder all = next.toBuilder();
+        archived.getKeysList().stream()
+                .filter(key -> !next.getKeysList().contains(key))
+                .forEach(all::addKeys);
+        return (archived.hasRebuild() ? all.setRebuild(archived.getRebuild()) : all).build();
+    }
+
+    /// Rejects a setup that would lose access to backups, and writes the probe.
+    private boolean prepare(ArchiveMarks marks, BackupSetup next, boolean isInPlace) {
+        String remedy = "; pass its key file with --key-file, or the newest recovery file";
+        ArchiveMarks.Listing listing = marks.list();
+        marks.missingKey(listing)
+                .ifPresent(key ->
+                        require(false, "the archive is encrypted with the key " + key + remedy));
+        require(
+                !marks.encryptsWithOldKey(listing),
+                "the first key has been replaced; put the newest first");
+        List<Table> tables =
+                core.map().tables().stream()
+                        .filter(table ->
+                                table.managed()
+                                        .recovery()
+                                        .filter(recovery ->
+                                                recovery.archive().equals(next.getArchive()))
+                                        .isPresent())
+                        .toList();
+        try {
+            boolean hasHistory =
+                    tables.stream()
+                            .map(table -> new TableArchive(marks.archive(), table.id()))
+                            .anyMatch(
+                                    table -> table.withTimeline(table::newestManifest).isPresent());
+            require(
+                    hasHistory || isInPlace || tables.isEmpty(),
+                    "the new location lacks the tables' point-in-time recovery; copy the archive there first");
+        } catch (CorruptArchiveException e) {
+            // Damage must not prevent the rotation of a key that the cluster already holds.
+            require(isInPlace && !archive.name().isEmpty(), e.getMessage() + remedy);
+        }
+        marks.putProbe(next.getRevision());
+        return true;
+    }
+
+    private static boolean removeProbe(ArchiveMarks marks, BackupSetup next) {
+        marks.deleteProbe(next.getRevision());
+        return true;
+    }
+
+    /// A router that is down cannot be asked, and must not prevent the rotation after its loss.
+    private void requirePassed(Deadline end) {
+        while (true) {
+            List<ServerProgress> failing =
+                    progress().stream()
+                            .filter(each ->
+                                    !each.getProblem().isEmpty()
+                                            && !each.getProblem().equals(Progress.UNREACHED))
+                            .toList();
+            if (failing.isEmpty()) {
+                return;
+            }
+            Optional<ServerProgress> failed =
+                    failing.stream()
+                            .filter(each ->
+                                    !each.getProblem().equals(Progress.BEHIND)
+                                            && !each.getProblem().contains(HeldArchive.TESTING))
+                            .findFirst();
+            if (failed.isPresent() || end.isExpired() || Thread.currentThread().isInterrupted()) {
+                ServerProgress router = failed.orElse(failing.getFirst());
+                throw new RequestFailedException(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "nothing was changed, because router %s (%s) %s%s"
+                                .formatted(
+                                        router.getId(),
+                                        router.getAddress(),
+                                        router.getProblem(),
+                                        failed.isPresent()
+                                                ? ""
+                                                : "; it needs release 0.6.0 or later, and access to the store"));
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    private List<ServerProgress> progress() {
+        return DataPlane.await(
+                        core.controlPlane()
+                                .call(
+                                        ConfigStoreGrpc.getDescribeSecretsMethod(),
+                                        DescribeSecretsRequest.getDefaultInstance(),
+                                        false,
+                                        Deadline.after(
+                                                CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)))
+                .getServersList();
+    }
+
+    /// Succeeds only once the new key alone opens the archive.
+    private BackupSetupStatus activate(
+            HeldBackupSetup proposal, ArchiveMarks marks, Caller caller) {
+        HeldBackupSetup after =
+                HeldBackupSetup.newBuilder().setActive(proposal.getProposed()).build();
+        try {
+            List<ServerProgress> routers = replace(proposal, after);
+            Deadline end = share(caller.deadline(), 2);
+            while (!within(caller, () -> isArchived(marks, after.getActive()))) {
+                if (end.isExpired()) {
+                    throw new IllegalStateException("no router has written it to the archive yet");
+                }
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+            return status(after).toBuilder().addAllRouters(routers).build();
+        } catch (RuntimeException e) {
+            throw e instanceof RequestFailedException failed
+                            && failed.code() == ErrorCode.CONDITION_FAILED
+                    ? failed
+                    : new RequestFailedException(
+                            ErrorCode.OUTCOME_UNKNOWN,
+                            "the new setup may be active; repeat the command: " + e.getMessage());
+        }
+    }
+
+    private static boolean isArchived(ArchiveMarks marks, BackupSetup setup) {
+        try {
+            return marks.list().hasSetup()
+                    && marks.readSetup().getSetup().getRevision().equals(setup.getRevision());
+        } catch (CorruptArchiveException e) {
+            return false;
+        }
+    }
+
+    /// The archive has confirmed the keys, so secrets that a recovery has lost may be replaced.
+    private List<ServerProgress> replace(HeldBackupSetup expected, HeldBackupSetup next) {
+        return secrets.replaceLost(
+                ClusterSecrets.BACKUP, entry(expected), entry(next), CALL_TIMEOUT);
+    }
+
+    private static Optional<ByteString> entry(HeldBackupSetup held) {
+        return Optional.of(held.toByteString()).filter(bytes -> !bytes.isEmpty());
+    }
+
+    /// Accesses the archive for at most a third of the caller's remaining time.
+    private <T> T within(Caller caller, Callable<T> access) {
+        try {
+            return backups.read(caller.withDeadline(share(caller.deadline(), 3)), access);
+        } catch (RequestFailedException e) {
+            // The client would repeat the call until its deadline, although the store has decided.
+            throw e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.DEADLINE_EXCEEDED
+                    ? new RequestFailedException(
+                            ErrorCode.PRECONDITION_FAILED,
+                            "the router cannot use the archive: " + e.getMessage())
+                    : e;
+        }
+    }
+
+    private static Deadline share(Deadline deadline, int parts) {
+        return Deadline.after(
+                deadline.timeRemaining(TimeUnit.MILLISECONDS) / parts, TimeUnit.MILLISECONDS);
+    }
+
+    private static void quietly(Runnable cleanup) {
+        try {
+            cleanup.run();
+        } catch (RuntimeException e) {
+            LOG.info("Cannot clean up after a test of the archive: {}", e.getMessage());
+        }
+    }
+}

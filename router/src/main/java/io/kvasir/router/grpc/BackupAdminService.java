@@ -1,0 +1,39 @@
+package io.kvasir.router.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.v1.BackupAdminGrpc;
+import io.kvasir.router.config.BackupSetupEditor;
+import java.util.Optional;
+
+/// The kvasir.v1.BackupAdmin service.
+///
+/// @param editor empty if the router does not have `cluster-config`
+public record BackupAdminService(Optional<BackupSetupEditor> editor, CallDispatcher dispatcher)
+        implements BindableService {
+    @Override
+    public ServerServiceDefinition bindService() {
+        return new ServiceMethods(BackupAdminGrpc.getServiceDescriptor(), dispatcher)
+                .blocking(
+                        BackupAdminGrpc.getDescribeBackupSetupMethod(),
+                        (_, _) -> enabled().describe())
+                .blocking(
+                        BackupAdminGrpc.getChangeBackupSetupMethod(),
+                        (request, caller) ->
+                                enabled()
+                                        .change(
+                                                request.getSetup(),
+                                                caller,
+                                                ConfigurationService.audit(caller)))
+                .build();
+    }
+
+    private BackupSetupEditor enabled() {
+        return editor.orElseThrow(() ->
+                new RequestFailedException(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "this cluster holds no secrets; set cluster-config on all servers, or give each router the setting archives"));
+    }
+}
