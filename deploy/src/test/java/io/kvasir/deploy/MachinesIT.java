@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvasir.chaos.cluster.Namespaces;
 import io.kvasir.testkit.ClusterLock;
+import io.kvasir.testkit.S3Server;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,5 +61,18 @@ class MachinesIT {
                                         installed.resolve("usr/bin/kvasir"),
                                         Path.of(scenario)))
                 .contains("acknowledged items are present");
+    }
+
+    @Test
+    @Timeout(1200)
+    void rebuildsALostClusterFromItsRecoveryFile() throws Exception {
+        assumeTrue(S3Server.program().isPresent(), "SKIPPED: SeaweedFS is not installed");
+        assertThat(
+                        new IsolatedScript("lost-cluster.sh")
+                                .run(
+                                        directory,
+                                        installed.resolve("usr/bin/kvasir"),
+                                        S3Server.program().orElseThrow()))
+                .contains("the cluster is rebuilt");
     }
 }

@@ -146,6 +146,9 @@ public final class VerifyRun {
             features.ifPresent(all -> workload.prepareUsers(all.users()));
             if (options.topology().machines()) {
                 workload.prepareUsers("{\"users\": {}}");
+                workload.prepareBackupSetup(
+                        cluster.orElseThrow().archive().path(),
+                        options.work().resolve("recovery-file"));
             }
             if ((features.isPresent() || options.topology().machines())
                     && initialLevel.has(Level.MOVING_MACHINES)

@@ -16,6 +16,7 @@ import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.FinalItem;
 import io.kvasir.testkit.history.Result;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ public final class Workload implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration FINAL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration UNHEALTHY_TIMEOUT = Duration.ofMillis(500);
     private static final Duration MONITOR_PAUSE = Duration.ofSeconds(2);
     private static final int KEYS_PER_TABLE = 8;
@@ -73,6 +75,7 @@ public final class Workload implements AutoCloseable {
     private final SizeReader sizes;
     private final CacheClients cached;
     private Optional<StreamClient> streams = Optional.empty();
+    private Optional<RecoveryFileClient> recoveryFiles = Optional.empty();
     private Optional<BulkClient> bulk = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
@@ -385,10 +388,23 @@ public final class Workload implements AutoCloseable {
         return probes;
     }
 
+    /// Adds the client that sets up backups and rotates their key. Needs `cluster-config`.
+    ///
+    /// @param archive the routers' directory of the archive `verify`
+    public void prepareBackupSetup(Path archive, Path recoveryFile) {
+        String table = plan.prefix() + "archived";
+        create(table, ItemPlace.SCHEMA);
+        recoveryFiles =
+                Optional.of(
+                        new RecoveryFileClient(
+                                table, archive, recoveryFile, connect(SETUP_TIMEOUT), recorder));
+    }
+
     /// Starts backing up and restoring the bank, and any bulk jobs. All routers must have an
     /// archive.
     public void startBackups() {
         backups.start();
+        recoveryFiles.ifPresent(RecoveryFileClient::start);
         bulk.ifPresent(BulkClient::start);
     }
 
@@ -398,6 +414,9 @@ public final class Workload implements AutoCloseable {
             bulk.get().finish();
         }
         backups.finish();
+        if (recoveryFiles.isPresent()) {
+            recoveryFiles.get().finish();
+        }
     }
 
     private ClientStep itemClient(int number, RandomGenerator random) {
@@ -551,6 +570,7 @@ public final class Workload implements AutoCloseable {
         paths.forEach(AccessPath::close);
         callers.forEach(DynamoDbCaller::close);
         backups.close();
+        recoveryFiles.ifPresent(RecoveryFileClient::close);
         bulk.ifPresent(BulkClient::close);
         collections.close();
         documents.close();

@@ -26,8 +26,10 @@ import picocli.CommandLine.Parameters;
 /// The `backup` command, which manages on-demand backups.
 @Command(
         name = "backup",
-        description = "Manage backups: create, schedule, list, describe, verify, restore, delete.",
+        description = "Set up, create, schedule, list, verify, restore and delete backups.",
         subcommands = {
+            SetupCommand.class,
+            RebuildCommand.class,
             RestoreTableCommand.class,
             ScheduleCommand.class,
             VerifyArchiveCommand.class

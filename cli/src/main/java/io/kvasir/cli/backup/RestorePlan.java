@@ -1,5 +1,6 @@
 package io.kvasir.cli.backup;
 
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
@@ -33,6 +34,21 @@ record RestorePlan(
         SortedSet<String> later,
         List<String> problems,
         SortedSet<String> ambiguous) {
+    /// @param atCommon whether to go back to the latest moment that all tables have
+    static RestorePlan of(
+            List<Backup> backups, List<RecoveryStatus> recoverable, long timeMs, boolean atCommon) {
+        RestorePlan plan = of(backups, recoverable, timeMs);
+        if (!atCommon || plan.isConsistent()) {
+            return plan;
+        }
+        long common =
+                commonTime(backups, recoverable)
+                        .orElseThrow(() ->
+                                new InvalidArgumentException(
+                                        "the time is 'common', but no moment is restorable for all tables; see: kvasir backup list"));
+        return plan.at(of(backups, recoverable, common));
+    }
+
     /// Takes each table's newest state that is not after the time: a restorable time, or a backup.
     ///
     /// @param timeMs `Long.MAX_VALUE` for the newest states

@@ -5,9 +5,7 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Backups;
 import io.kvasir.client.KvasirClient;
-import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableAlreadyExistsException;
-import io.kvasir.client.TableDescription;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ListBackupsRequest;
@@ -16,10 +14,8 @@ import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -113,10 +109,13 @@ public final class RestoreTableCommand implements Callable<Integer> {
         requireOneSource();
         Optional<Long> time = isAtCommon() ? Optional.empty() : TimeText.parse(at);
         try (KvasirClient client = connection.open()) {
+            TableRestores restores = new TableRestores(screen, output, noWait);
             if (all) {
-                return restoreAll(client, time) ? 0 : 1;
+                return restores.all(client, plan(client.backups(), time)) ? 0 : 1;
             }
-            return finish(client.backups(), List.of(start(client.backups(), time))) ? 0 : 1;
+            return restores.finish(client.backups(), List.of(start(client.backups(), time)))
+                    ? 0
+                    : 1;
         }
     }
 
@@ -162,49 +161,6 @@ public final class RestoreTableCommand implements Callable<Integer> {
         }
     }
 
-    /// A table that fails does not stop the others, and a second run continues the first.
-    private boolean restoreAll(KvasirClient client, Optional<Long> time)
-            throws IOException, InterruptedException {
-        RestorePlan plan = plan(client.backups(), time);
-        Set<String> existing = Set.copyOf(client.listTables());
-        boolean succeeded = !plan.sources().isEmpty() || !plan.ambiguous().isEmpty();
-        for (String each : plan.ambiguous()) {
-            if (!existing.contains(each)) {
-                screen.err()
-                        .println(
-                                "error: "
-                                        + each
-                                        + ": several archived tables have this name, maybe of different clusters; see `kvasir backup list`, and restore one by its backup id, or with --table and --table-id");
-                succeeded = false;
-            }
-        }
-        List<Restore> started = new ArrayList<>();
-        for (RestoreSource source : plan.sources().values()) {
-            String each = source.getTable();
-            try {
-                if (!existing.contains(each)) {
-                    started.add(
-                            source.getBackupId().isEmpty()
-                                    ? client.backups().restore(source, each)
-                                    : client.backups().restore(source.getBackupId(), each));
-                } else if (client.describeTable(each).state() == TableDescription.State.CREATING) {
-                    started.add(client.backups().describeRestore(each));
-                } else {
-                    screen.warn("skipped " + each + ": the table exists");
-                }
-            } catch (KvasirException e) {
-                if (e.isOutcomeUnknown()) {
-                    throw e;
-                }
-                screen.err().println("error: " + each + ": " + e.getMessage());
-                succeeded = false;
-            }
-        }
-        succeeded &= finish(client.backups(), started);
-        plan.problems().forEach(problem -> screen.err().println("error: " + problem));
-        return succeeded && plan.problems().isEmpty();
-    }
-
     private RestorePlan plan(Backups backups, Optional<Long> time) {
         List<Backup> taken =
                 backups.list(
@@ -220,15 +176,8 @@ public final class RestoreTableCommand implements Callable<Integer> {
                                 ListRecoverableTablesRequest.newBuilder()
                                         .setArchive(archive)
                                         .build());
-        RestorePlan plan = RestorePlan.of(taken, recoverable, time.orElse(Long.MAX_VALUE));
-        if (isAtCommon() && !plan.isConsistent()) {
-            long common =
-                    RestorePlan.commonTime(taken, recoverable)
-                            .orElseThrow(() ->
-                                    new InvalidArgumentException(
-                                            "--at is 'common', but no moment is restorable for all tables; see: kvasir backup list"));
-            plan = plan.at(RestorePlan.of(taken, recoverable, common));
-        }
+        RestorePlan plan =
+                RestorePlan.of(taken, recoverable, time.orElse(Long.MAX_VALUE), isAtCommon());
         taken.stream()
                 .filter(each -> !each.hasTable() && each.getState() == Backup.State.CREATING)
                 .forEach(each -> screen.warn(each.getError()));
@@ -256,33 +205,5 @@ public final class RestoreTableCommand implements Callable<Integer> {
                     "the tables are restored to different times, so a transaction across them may be"
                             + " incomplete; --at common, or --name, selects one moment");
         }
-    }
-
-    /// @return false if a restore failed
-    private boolean finish(Backups backups, List<Restore> started)
-            throws IOException, InterruptedException {
-        JobWait<Restore> wait =
-                new JobWait<>(
-                        screen,
-                        each -> backups.describeRestore(each.getTable().getName()),
-                        RestoreTableCommand::status);
-        List<Restore> restores = noWait ? started : wait.forAll(started, () -> false);
-        for (Restore each : restores) {
-            if (each.getState() == Restore.State.FAILED && !noWait) {
-                screen.err()
-                        .println("error: " + status(each).job() + " failed: " + each.getError());
-            } else {
-                new BackupPrinter(screen, output).restore(each);
-            }
-        }
-        return restores.stream().noneMatch(each -> each.getState() == Restore.State.FAILED);
-    }
-
-    private static JobWait.Status status(Restore restore) {
-        return new JobWait.Status(
-                "the restore into " + restore.getTable().getName(),
-                restore.getState() == Restore.State.RUNNING,
-                restore.getProgress(),
-                restore.getError());
     }
 }

@@ -4,6 +4,9 @@ import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveVerifier;
 import io.kvasir.archive.format.ArchiveVerifier.Report;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.setup.ArchivedCluster;
+import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.archive.store.ObjectStore;
@@ -57,6 +60,13 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
             description = "The keys of an encrypted archive.")
     private @Nullable Path keyFile;
 
+    @Option(
+            names = "--recovery-file",
+            paramLabel = "FILE",
+            description =
+                    "Take the location, credentials and keys from the file of `backup setup`.")
+    private @Nullable Path recoveryFile;
+
     public VerifyArchiveCommand(Screen screen) {
         this.screen = screen;
     }
@@ -72,15 +82,21 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
                                                         "--backup is '"
                                                                 + text
                                                                 + "'; it must be a backup's ID or ARN")));
-        Archive archive = archive();
+        Optional<RecoveryFile> recovery =
+                recoveryFile == null
+                        ? Optional.empty()
+                        : Optional.of(RecoveryFile.read(recoveryFile));
+        Archive archive =
+                recovery.map(file ->
+                                Archive.of(
+                                        file.access().toBuilder().setArchive("to verify").build()))
+                        .orElseGet(this::archive);
         AtomicLong objects = new AtomicLong();
         AtomicLong bytes = new AtomicLong();
         try (ObjectStore store = archive.store()) {
-            ArchiveKeys keys =
-                    Optional.ofNullable(keyFile)
-                            .or(archive::keyFile)
-                            .map(ArchiveKeys::read)
-                            .orElse(ArchiveKeys.NONE);
+            BackupStore opened =
+                    recovery.map(file -> ArchivedCluster.latest(store, file, 0).store())
+                            .orElseGet(() -> new BackupStore(store, keys(archive)));
             return print(
                     ProgressDisplay.showing(
                             screen,
@@ -91,13 +107,22 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
                                             + Figures.bytes(bytes.get()),
                             () ->
                                     ArchiveVerifier.verify(
-                                            new BackupStore(store, keys),
+                                            opened,
                                             id,
                                             report -> {
                                                 objects.set(report.objects());
                                                 bytes.set(report.bytes());
                                             })));
+        } catch (CorruptArchiveException e) {
+            throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private ArchiveKeys keys(Archive archive) {
+        return Optional.ofNullable(keyFile)
+                .or(archive::keyFile)
+                .map(ArchiveKeys::read)
+                .orElse(ArchiveKeys.NONE);
     }
 
     private Archive archive() {

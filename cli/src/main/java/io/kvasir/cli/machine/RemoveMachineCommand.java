@@ -29,7 +29,8 @@ public final class RemoveMachineCommand implements Callable<Integer> {
 """
 `kvasir cluster health` shows whether replicas remain to be rebuilt.
 Unless its disk is erased, it still has secrets. Rotate them in this order:
-  1. the archives' keys and S3 credentials; then restart every machine
+  1. the archive's key and S3 credentials, with `kvasir backup setup --rotate-key --new-credentials`;
+     for the setting archives, replace their files, and restart every machine
   2. the authority, with `kvasir machine rotate-authority`
   3. every user's keys, the session keys and the console's client secret
 If it was compromised, also check the members, users and settings for additions.

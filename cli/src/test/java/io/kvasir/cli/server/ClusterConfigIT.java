@@ -25,7 +25,9 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.router.app.Router;
 import io.kvasir.runtime.config.ClusterSetting;
@@ -368,6 +370,41 @@ class ClusterConfigIT {
         }
         client.deleteTable(table);
         assertThat(client.admin().health()).isNotNull();
+    }
+
+    @Test
+    void routerWithAnotherKeyIsReportedAndTakesNoBackupJob() throws Exception {
+        String right = Files.readString(directory.resolve("key"));
+        try (KvasirClient client = client("a", OWNER)) {
+            client.createTable("Orders", KeySchema.of("id", KeyType.S));
+            stop("b");
+            setArchive(client, "archive?key-file=" + directory.resolve("key"));
+            backUp(client);
+            // A router reads the file when it starts, so this is the key of b alone.
+            Files.writeString(directory.resolve("key"), "cd".repeat(32));
+            start("b");
+            Files.writeString(directory.resolve("key"), right);
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(client.admin().health().getProblemsList())
+                                    .anySatisfy(problem -> {
+                                        assertThat(problem.getCode()).isEqualTo("archive-unusable");
+                                        assertThat(problem.getReason())
+                                                .startsWith("warning: router b ");
+                                        assertThat(problem.getVerdict())
+                                                .isEqualTo(HealthReport.Verdict.HEALTHY);
+                                    }));
+            client.backups().enableRecovery("Orders", 1);
+            backUp(client);
+        }
+        assertThat(run("backup verify @/archive --key-file @/key")).contains("2 backups", "intact");
+    }
+
+    private static void backUp(KvasirClient client) {
+        String id = client.backups().create("Orders").getFirst().getId();
+        await().atMost(TIMEOUT)
+                .until(() -> client.backups().describe(id).getState() == Backup.State.AVAILABLE);
     }
 
     private void setArchive(KvasirClient client, String name) {

@@ -3,6 +3,7 @@ package io.kvasir.control.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
@@ -16,9 +17,12 @@ import io.kvasir.model.table.TableSettings;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import io.kvasir.proto.internal.v1.TableRules;
 import io.kvasir.proto.internal.v1.WriteMode;
+import io.kvasir.runtime.config.ClusterSecrets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +78,32 @@ class ManagedChangesTest {
         change("release:true");
         assertThat(state.droppingTables()).hasSize(1);
         assertThat(state.changingTables()).as("it must not be opened again").isEmpty();
+    }
+
+    @Test
+    void defaultRecoveryYieldsToATablesOwnChoice() {
+        String byDefault = "default_recovery{days:3 archive:'main'}";
+        create(ManagedState.NONE);
+        change("disable_recovery:true");
+        assertThat(table().managed())
+                .as("nothing is recorded before a setup")
+                .isEqualTo(ManagedState.NONE);
+        change(byDefault);
+        assertThat(table().managed().recovery().orElseThrow().days()).isEqualTo(3);
+
+        var secrets =
+                ConfigDocument.newBuilder()
+                        .setVersion(1)
+                        .putEntries(ClusterSecrets.BACKUP, ByteString.EMPTY);
+        var config = HeldConfig.of(ClusterConfig.newBuilder().setSecrets(secrets).build());
+        state = state.apply(state.lastEntry().next(1), List.of(new StateRecord.ConfigPut(config)));
+        change("disable_recovery:true");
+        change(byDefault);
+        assertThat(table().managed().recovery()).isEmpty();
+
+        change(RECOVERY);
+        change(byDefault);
+        assertThat(table().managed().recovery().orElseThrow().days()).isEqualTo(7);
     }
 
     @Test

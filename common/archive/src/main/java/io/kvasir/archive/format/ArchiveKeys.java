@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -71,7 +72,11 @@ public final class ArchiveKeys {
         return ids;
     }
 
-    /// Reads a file with one key of 64 hexadecimal digits per line.
+    public Optional<ByteString> find(String id) {
+        return Optional.of(ids().indexOf(id)).filter(index -> index >= 0).map(secrets()::get);
+    }
+
+    /// Reads a file with one key of 64 hexadecimal digits per line, or a recovery file.
     ///
     /// @throws InvalidArgumentException if the file is unreadable or malformed
     public static ArchiveKeys read(Path file) {
@@ -81,10 +86,13 @@ public final class ArchiveKeys {
         } catch (IOException e) {
             throw new InvalidArgumentException("cannot read the key file " + file + ": " + e);
         }
+        boolean isRecoveryFile = text.contains("\nkvasir-recovery-file = ");
         List<String> lines =
                 text.lines()
                         .map(String::strip)
                         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .filter(line -> !isRecoveryFile || line.startsWith("key = "))
+                        .map(line -> isRecoveryFile ? line.substring("key = ".length()) : line)
                         .toList();
         if (lines.isEmpty() || !lines.stream().allMatch(line -> line.matches("\\p{XDigit}{64}"))) {
             throw new InvalidArgumentException(

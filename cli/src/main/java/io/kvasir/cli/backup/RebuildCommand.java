@@ -1,0 +1,307 @@
+package io.kvasir.cli.backup;
+
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.MapCopies;
+import io.kvasir.archive.setup.ArchivedCluster;
+import io.kvasir.archive.setup.RecoveryFile;
+import io.kvasir.archive.store.Archive;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.cli.option.Connection;
+import io.kvasir.cli.terminal.Rollout;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.ClusterAdmin;
+import io.kvasir.client.InvalidRequestException;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.SystemTableNames;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.BackupSetup.Rebuild;
+import io.kvasir.proto.v1.BackupSetupStatus;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.PutUsersRequest;
+import io.kvasir.runtime.config.ClusterSetting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `backup rebuild` command, which restores a lost cluster into a new one (decision 58).
+///
+/// It first only reads, so a wrong file changes nothing. Its first change gives the new cluster the
+/// archive, and records the source and a stage, from which a repeated command continues:
+///
+/// - `STARTED`: restore the tables, and then the settings, shared names and users. The users come
+///   last, so that no client works with half of the tables.
+/// - `CONFIGURED`: a table's restore has failed, and only the tables are tried again. Restoring the
+///   users again could revive a key that was removed since.
+/// - `COMPLETE`: nothing is changed. The recovery file now stands for the new cluster.
+@Command(
+        name = "rebuild",
+        description = {
+            "Restore a lost cluster's tables, users, settings and shared names into this new cluster.",
+            "It needs only the recovery file of `backup setup`. If it is interrupted, run it again."
+        },
+        mixinStandardHelpOptions = true)
+public final class RebuildCommand implements Callable<Integer> {
+    /// A running cluster writes to its archive about every 30 seconds.
+    private static final int WATCH_SECONDS = 40;
+
+    /// Longer than a plausible difference of clocks.
+    private static final Duration SILENT_FOR_SURE = Duration.ofDays(1);
+
+    private static final String CLIENTS =
+            """
+            Clients keep their access keys, and must change this:
+              1. their endpoint: point the DNS name or load balancer at the new machines
+              2. the certificate that they trust: under `kvasir start`, the output of `kvasir machine authority`
+              3. stream consumers start again, because streams and their ARNs are new
+            The recovery file stays valid. If the old disks are not erased, run: kvasir backup setup --rotate-key --new-credentials
+            """;
+
+    private final Screen screen;
+
+    @Mixin private Connection connection;
+    @Mixin private StoreCredentials credentials = new StoreCredentials();
+
+    @Parameters(paramLabel = "RECOVERY-FILE")
+    private Path file;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "ID",
+            description = "The old cluster, if the file fits several.")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--copy",
+            description =
+                    "Restore a copy of a cluster that keeps running, as in a drill. The copy takes no backups by itself.")
+    private boolean isCopy;
+
+    @Option(
+            names = "--common",
+            description =
+                    "Restore the latest moment that all tables have, so that no transaction is restored in part.")
+    private boolean atCommon;
+
+    public RebuildCommand(Screen screen) {
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        RecoveryFile recovery = RecoveryFile.read(file);
+        BackupSetup.Builder access = recovery.access().toBuilder().setArchive("to rebuild from");
+        credentials.complete(access, screen);
+        try (ObjectStore objects = Archive.of(access.build()).store();
+                KvasirClient client = connection.open(SetupCommand.TIMEOUT)) {
+            BackupSetupStatus status = client.admin().backupSetup();
+            ArchivedCluster source = source(objects, recovery, status);
+            int exitStatus = rebuild(client, source, status, access.build());
+            screen.out().print(CLIENTS);
+            if (!access.build()
+                    .getSecretAccessKey()
+                    .equals(recovery.access().getSecretAccessKey())) {
+                screen.warn(
+                        file
+                                + " has other credentials than the cluster; update it with `kvasir backup setup --new-credentials`");
+            }
+            return exitStatus;
+        } catch (CorruptArchiveException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            if (!(e.getCause() instanceof AccessDeniedException denied)) {
+                throw e;
+            }
+            throw new IOException(
+                    "the store rejects the credentials; if those of the recovery file are outdated, pass --new-credentials: "
+                            + denied.getMessage());
+        }
+    }
+
+    private ArchivedCluster source(
+            ObjectStore objects, RecoveryFile recovery, BackupSetupStatus status) {
+        if (recovery.cluster().value() == status.getCluster()
+                || (status.hasSetup() && !status.getSetup().hasRebuild())) {
+            throw new InvalidArgumentException(
+                    "this cluster has backups of its own; rebuild into a new cluster, or restore single tables with `kvasir backup restore`");
+        }
+        if (!status.hasSetup()) {
+            return cluster == null
+                    ? ArchivedCluster.latest(objects, recovery, status.getCluster())
+                    : ArchivedCluster.open(objects, recovery, ClusterId.parse(cluster));
+        }
+        ClusterId begun = new ClusterId(status.getSetup().getRebuild().getSourceCluster());
+        if (cluster != null && !ClusterId.parse(cluster).equals(begun)) {
+            throw new InvalidArgumentException(
+                    "this cluster is a rebuild of cluster " + begun + "; use a new one");
+        }
+        return ArchivedCluster.open(objects, recovery, begun);
+    }
+
+    private int rebuild(
+            KvasirClient client,
+            ArchivedCluster source,
+            BackupSetupStatus before,
+            BackupSetup access)
+            throws IOException, InterruptedException {
+        if (before.getSetup().getRebuild().getStage() == Rebuild.Stage.COMPLETE) {
+            screen.out()
+                    .println(
+                            "This cluster was already rebuilt from cluster "
+                                    + source
+                                    + "; nothing was changed.");
+            return 0;
+        }
+        MapUpdate map =
+                MapCopies.newest(source.store(), source.id().value())
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the archive lacks the list of tables of cluster "
+                                                + source));
+        ClusterConfig config =
+                ConfigCopies.newest(source.store(), source.id().value())
+                        .orElse(ClusterConfig.getDefaultInstance());
+        screen.out().println("Rebuilding cluster " + source + ".");
+        BackupSetupStatus status = before.hasSetup() ? before : start(client, source, access);
+        Rebuild rebuild = status.getSetup().getRebuild();
+        RebuiltTables.Outcome tables =
+                new RebuiltTables(screen, client, status.getSetup(), map).restore(atCommon);
+        if (rebuild.getStage() == Rebuild.Stage.STARTED) {
+            restoreSettings(client.admin(), config, rebuild.getIsCopy());
+            restoreNames(client.admin(), source.archived().getSharedNamesList());
+            restoreUsers(client.admin(), config);
+        }
+        boolean hasFailed = tables == RebuiltTables.Outcome.FAILED;
+        BackupSetup.Builder done = status.getSetup().toBuilder();
+        done.getRebuildBuilder()
+                .setStage(hasFailed ? Rebuild.Stage.CONFIGURED : Rebuild.Stage.COMPLETE);
+        done.addKeys(
+                ArchiveKeys.of(access.getKeysList())
+                        .find(status.getKeyIds(0))
+                        .orElseThrow(() ->
+                                new InvalidArgumentException(
+                                        "the recovery file is outdated, because this cluster's key was rotated since")));
+        client.admin().changeBackupSetup(withAccess(done, access));
+        if (hasFailed) {
+            screen.err()
+                    .println(
+                            "error: not all tables are restored; repeat the command to try them again");
+        }
+        return tables == RebuiltTables.Outcome.COMPLETE ? 0 : 1;
+    }
+
+    private static BackupSetup withAccess(BackupSetup.Builder setup, BackupSetup access) {
+        return setup.setLocation(access.getLocation())
+                .setAccessKeyId(access.getAccessKeyId())
+                .setSecretAccessKey(access.getSecretAccessKey())
+                .build();
+    }
+
+    private BackupSetupStatus start(KvasirClient client, ArchivedCluster source, BackupSetup access)
+            throws IOException, InterruptedException {
+        if (!client.listTables().stream().allMatch(SystemTableNames::contains)) {
+            throw new InvalidArgumentException(
+                    "this cluster has tables; rebuild into a new cluster, because its users would be replaced");
+        }
+        if (!isCopy) {
+            requireStopped(source);
+        }
+        BackupSetup.Builder setup = source.archived().getSetup().toBuilder().clearRevision();
+        setup.setRecoveryDays(isCopy ? 0 : setup.getRecoveryDays())
+                .setRebuild(
+                        Rebuild.newBuilder()
+                                .setSourceCluster(source.id().value())
+                                .setSourceWrittenAtMs(source.archived().getWrittenAtMs())
+                                .setIsCopy(isCopy));
+        BackupSetupStatus status = client.admin().changeBackupSetup(withAccess(setup, access));
+        Rollout.print(screen, status.getRoutersList());
+        return status;
+    }
+
+    private void requireStopped(ArchivedCluster source) throws IOException, InterruptedException {
+        Instant lastSeen = Instant.ofEpochMilli(source.archived().getWrittenAtMs());
+        if (lastSeen.plus(SILENT_FOR_SURE).isBefore(Instant.now())) {
+            return;
+        }
+        screen.err()
+                .println("checking for " + WATCH_SECONDS + " s that the old cluster has stopped");
+        for (int i = 0; i < WATCH_SECONDS; i++) {
+            Thread.sleep(Duration.ofSeconds(1));
+            if (source.hasWrittenSince()) {
+                throw new IOException(
+                        "nothing was changed, because cluster %s is still running; stop all its machines, or pass --copy"
+                                .formatted(source.id()));
+            }
+        }
+    }
+
+    /// A value may not fit the new machines, as when it names a file, so each is set on its own.
+    private void restoreSettings(ClusterAdmin admin, ClusterConfig config, boolean isForCopy) {
+        Map<String, String> settings = new TreeMap<>(config.getSettings().getValuesMap());
+        if (isForCopy) {
+            settings.remove(ClusterSetting.BACKUP_SCHEDULE.key());
+        }
+        settings.forEach((key, value) -> {
+            try {
+                admin.changeSettings(ChangeSettingsRequest.newBuilder().putSet(key, value).build());
+                screen.out().println("restored the setting " + key);
+            } catch (InvalidRequestException e) {
+                screen.warn(
+                        "the setting " + key + "=" + value + " is not restored: " + e.getMessage());
+            }
+        });
+        Rollout.print(screen, admin.settings().getServersList());
+    }
+
+    private void restoreNames(ClusterAdmin admin, List<String> names) {
+        if (names.isEmpty()) {
+            return;
+        }
+        try {
+            admin.machines().setSharedNames(names);
+            screen.out().println("restored the shared names " + String.join(", ", names));
+        } catch (KvasirException e) {
+            if (e.code() != ErrorCode.PRECONDITION_FAILED
+                    && !(e instanceof InvalidRequestException)) {
+                throw e;
+            }
+            screen.warn("the shared names " + names + " are not restored: " + e.getMessage());
+        }
+    }
+
+    private void restoreUsers(ClusterAdmin admin, ClusterConfig config) {
+        if (config.getUsers().getVersion() == 0) {
+            screen.warn("the archive holds no users; add them again");
+            return;
+        }
+        var request =
+                PutUsersRequest.newBuilder()
+                        .setVersion(admin.users().getVersion())
+                        .setDocument(config.getUsers().getText())
+                        .setDiscardCopies(true);
+        Rollout.print(screen, admin.putUsers(request.build()).getServersList());
+        screen.out()
+                .println(
+                        "restored the users as they were changed at "
+                                + Instant.ofEpochMilli(config.getUsers().getChangedAtMs()));
+    }
+}

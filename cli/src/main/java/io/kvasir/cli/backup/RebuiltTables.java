@@ -1,0 +1,193 @@
+package io.kvasir.cli.backup;
+
+import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.client.TableDescription;
+import io.kvasir.model.table.ResourcePolicyChange;
+import io.kvasir.model.table.StreamChange;
+import io.kvasir.model.table.StreamSettings;
+import io.kvasir.model.table.SystemTableNames;
+import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableChange;
+import io.kvasir.model.table.managed.RestoreSummary;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.ListBackupsRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.Restore;
+import io.kvasir.proto.v1.RestoreSource;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/// The tables' part of `backup rebuild`. The old cluster's map says which tables it had, so other
+/// clusters' tables in the same archive do not matter. The map also has the settings that an
+/// ordinary restore leaves out.
+record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapUpdate map) {
+    enum Outcome {
+        COMPLETE,
+        /// The archive lacks a table or some of its writes, so another attempt would not help.
+        INCOMPLETE,
+        FAILED
+    }
+
+    Outcome restore(boolean atCommon) throws IOException, InterruptedException {
+        List<Table> tables =
+                map.getTablesList().stream()
+                        .map(ClusterCodec::fromWire)
+                        .filter(table ->
+                                table.state() != Table.State.DELETING
+                                        && !SystemTableNames.contains(table.name().value()))
+                        .toList();
+        RestorePlan plan = plan(tables, atCommon);
+        var _ = new TableRestores(screen, new Output(), false).all(client, plan);
+        boolean isComplete = plan.problems().isEmpty();
+        boolean hasFailed = false;
+        for (Table table : tables) {
+            RestoreSource source = plan.sources().get(table.name().value());
+            if (source != null) {
+                hasFailed |= !finish(table, source);
+            } else if (table.managed().declinesRecovery()) {
+                screen.warn(
+                        "table "
+                                + table.name()
+                                + " is lost: it had opted out of recovery, and has no backup");
+            } else if (!plan.deleted().contains(table.name().value())) {
+                screen.err()
+                        .println(
+                                "error: table %s is not in the archive %s; it was new, or used another archive"
+                                        .formatted(table.name(), setup.getArchive()));
+                isComplete = false;
+            }
+        }
+        return hasFailed ? Outcome.FAILED : isComplete ? Outcome.COMPLETE : Outcome.INCOMPLETE;
+    }
+
+    private RestorePlan plan(List<Table> tables, boolean atCommon) {
+        List<Backup> allBackups =
+                client.backups()
+                        .list(
+                                ListBackupsRequest.newBuilder()
+                                        .setArchive(setup.getArchive())
+                                        .build());
+        List<RecoveryStatus> allRecoverable =
+                client.backups()
+                        .listRecoverable(
+                                ListRecoverableTablesRequest.newBuilder()
+                                        .setArchive(setup.getArchive())
+                                        .build());
+        Map<String, String> restorable = new HashMap<>();
+        allBackups.stream()
+                .filter(each -> each.getState() == Backup.State.AVAILABLE)
+                .forEach(
+                        each -> restorable.put(each.getTable().getId(), each.getTable().getName()));
+        allRecoverable.stream()
+                .filter(each -> each.getWindowsCount() > 0)
+                .forEach(each -> restorable.put(each.getTableId(), each.getTable()));
+        Set<String> ids = new HashSet<>();
+        tables.forEach(table -> ids.add(archivedId(table, restorable)));
+        RestorePlan plan =
+                RestorePlan.of(
+                        allBackups.stream()
+                                .filter(each -> ids.contains(each.getTable().getId()))
+                                .toList(),
+                        allRecoverable.stream()
+                                .filter(each -> ids.contains(each.getTableId()))
+                                .toList(),
+                        Long.MAX_VALUE,
+                        atCommon);
+        if (!plan.isConsistent()) {
+            screen.warn(
+                    "the tables are restored to different times, so a transaction across them may be incomplete; --common selects one moment");
+        }
+        return plan;
+    }
+
+    /// A cluster that was lost soon after its own rebuild may not have archived a table yet. The
+    /// table from which that one was restored then stands in.
+    private String archivedId(Table table, Map<String, String> restorable) {
+        Optional<String> earlier =
+                table.managed()
+                        .restoreSummary()
+                        .map(RestoreSummary::sourceTableId)
+                        .filter(id ->
+                                !restorable.containsKey(table.id())
+                                        && table.name().value().equals(restorable.get(id)));
+        earlier.ifPresent(_ ->
+                screen.warn(
+                        "table "
+                                + table.name()
+                                + " was not archived after its last restore, and lacks the writes since"));
+        return earlier.orElse(table.id());
+    }
+
+    /// Returns whether the table is restored, and has its settings.
+    private boolean finish(Table old, RestoreSource source) {
+        String name = old.name().value();
+        try {
+            Restore restore = client.backups().describeRestore(name);
+            if (restore.getState() != Restore.State.COMPLETED
+                    || !restore.getSource().getTableId().equals(source.getTableId())) {
+                screen.err().println("error: table " + name + " is not restored");
+                return false;
+            }
+            restoreSettings(old, client.describeTable(name));
+            return true;
+        } catch (KvasirException e) {
+            screen.err()
+                    .println("error: table " + name + " is not fully restored: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /// Sets only what the new table lacks, so that it can be repeated.
+    private void restoreSettings(Table old, TableDescription now) {
+        String name = now.name();
+        if (old.settings().resourcePolicy().isPresent()
+                && now.settings().resourcePolicy().isEmpty()) {
+            var policy =
+                    new ResourcePolicyChange(
+                            OptionalInt.empty(), old.settings().resourcePolicy(), Optional.empty());
+            client.updateTable(name, TableChange.builder().resourcePolicy(policy).build());
+        }
+        if (old.settings().deletionProtection() && !now.settings().deletionProtection()) {
+            client.updateTable(name, TableChange.builder().deletionProtection(true).build());
+        }
+        if (now.streams().isEmpty()) {
+            old.stream()
+                    .map(stream -> new StreamSettings(stream.view(), stream.retentionHours()))
+                    .ifPresent(
+                            stream -> client.updateStream(name, new StreamChange.Enable(stream)));
+        }
+        if (now.settings().timeToLiveAttribute().isEmpty()) {
+            old.settings()
+                    .timeToLiveAttribute()
+                    .ifPresent(attribute ->
+                            client.updateTable(name, TableChange.ofTimeToLive(attribute)));
+        }
+        if (old.managed().declinesRecovery()) {
+            client.backups().disableRecovery(name);
+        } else if (!setup.getRebuild().getIsCopy()) {
+            old.managed()
+                    .recovery()
+                    .filter(recovery -> recovery.days() != setup.getRecoveryDays())
+                    .ifPresent(recovery -> client.backups().enableRecovery(name, recovery.days()));
+        }
+        if (old.managed().isReplicated()) {
+            screen.warn(
+                    "table "
+                            + name
+                            + " had replicas in other regions; link the regions, and add them again");
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.kvasir.archive.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.BackupSetup.Rebuild;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ArchivedClusterTest {
+    private static final ByteString KEY = ArchiveKeys.generate();
+    private static final ByteString ROTATED = ArchiveKeys.generate();
+    private static final Rebuild OF_FIRST =
+            Rebuild.newBuilder()
+                    .setSourceCluster(1)
+                    .setSourceWrittenAtMs(10)
+                    .setStage(Rebuild.Stage.COMPLETE)
+                    .build();
+
+    private final ObjectStore objects = new MemoryObjectStore();
+
+    private static RecoveryFile file(ByteString key) {
+        return new RecoveryFile(
+                new ClusterId(1),
+                BackupSetup.newBuilder()
+                        .setLocation("s3://b/p?region=r")
+                        .setAccessKeyId("id")
+                        .setSecretAccessKey("hunter=2")
+                        .addKeys(key)
+                        .build());
+    }
+
+    private void write(long cluster, long nowMs, Rebuild rebuild, ByteString... keys) {
+        var marks =
+                new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(keys))), cluster);
+        marks.claim(marks.list()).orElseThrow();
+        var setup = BackupSetup.newBuilder().addAllKeys(List.of(keys)).setSecretAccessKey("hunter");
+        marks.writeSetup(
+                ArchivedSetup.newBuilder()
+                        .setSetup(rebuild == null ? setup : setup.setRebuild(rebuild))
+                        .setWrittenAtMs(nowMs)
+                        .build());
+    }
+
+    private ArchivedCluster latest(ByteString key) {
+        return ArchivedCluster.latest(objects, file(key), 0);
+    }
+
+    @Test
+    void theNewestKeyYieldsTheOthersAndOutdatesTheirFiles() {
+        write(1, 5, null, KEY);
+        write(1, 10, null, ROTATED, KEY);
+
+        assertThat(latest(ROTATED).store().keyIds()).hasSize(2);
+        assertThat(latest(ROTATED).archived().getSetup().getSecretAccessKey()).isEmpty();
+        assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("outdated");
+    }
+
+    @Test
+    void aFileLeadsToTheRebuiltClusterButNotToACopy() {
+        write(1, 10, null, KEY);
+        write(3, 20, OF_FIRST.toBuilder().setIsCopy(true).build(), KEY);
+        assertThat(latest(KEY).id().value()).isEqualTo(1);
+
+        write(2, 20, OF_FIRST, KEY);
+        assertThat(latest(KEY).id().value()).isEqualTo(2);
+
+        write(2, 30, OF_FIRST, ROTATED, KEY);
+        assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("outdated");
+    }
+
+    @Test
+    void doesNotGuessAfterAnUnfinishedRebuildOrIfTheOldClusterRanAgain() {
+        write(1, 10, null, KEY);
+        write(2, 20, OF_FIRST.toBuilder().setStage(Rebuild.Stage.CONFIGURED).build(), KEY);
+        assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("--cluster");
+
+        write(2, 20, OF_FIRST, KEY);
+        write(1, 11, null, KEY);
+        assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("--cluster");
+    }
+
+    @Test
+    void aRecoveryFileIsAKeyFileAndIsNeverQuoted(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("file");
+        file(KEY).write(path);
+        assertThat(RecoveryFile.read(path)).isEqualTo(file(KEY));
+        assertThat(ArchiveKeys.read(path).secrets()).containsExactly(KEY);
+
+        Files.writeString(path, Files.readString(path).replace("secret-access-key = ", ""));
+        assertThatThrownBy(() -> RecoveryFile.read(path))
+                .hasMessageContaining("line 7")
+                .hasMessageNotContaining("hunter");
+    }
+}

@@ -1,0 +1,136 @@
+package io.kvasir.jobs.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.MapCopies;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.model.Versions;
+import io.kvasir.model.table.managed.Recovery;
+import io.kvasir.proto.internal.v1.RecoveryGap;
+import io.kvasir.proto.internal.v1.RecoveryJobState;
+import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.MapUpdate;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CheckedArchiveTest {
+    private static final long CLUSTER = 7;
+    private static final ByteString OLD = ArchiveKeys.generate();
+    private static final ByteString NEW = ArchiveKeys.generate();
+    private static final MapUpdate MAP =
+            MapUpdate.newBuilder().setCluster(CLUSTER).setVersion(1).build();
+
+    private ObjectStore objects = new MemoryObjectStore();
+
+    private BackupStore store(ByteString... keys) {
+        return new BackupStore(objects, ArchiveKeys.of(List.of(keys)));
+    }
+
+    private CheckedArchive router(Optional<BackupSetup> setup, ByteString... keys) {
+        CheckedArchive router = new CheckedArchive("main", store(keys), setup, true, () -> CLUSTER);
+        router.poll(() -> Optional.of(List.of()), () -> 1);
+        return router;
+    }
+
+    private CheckedArchive router(ByteString... keys) {
+        return router(Optional.empty(), keys);
+    }
+
+    @Test
+    void allowsEachStepOfTheDocumentedRotation() {
+        assertThat(
+                        List.of(
+                                router(OLD),
+                                router(OLD, NEW),
+                                router(OLD),
+                                router(NEW, OLD),
+                                router(OLD, NEW),
+                                router(NEW)))
+                .allMatch(CheckedArchive::allowsJobs);
+        assertThat(List.of(router(OLD), router())).noneMatch(CheckedArchive::allowsJobs);
+    }
+
+    @Test
+    void rejectsAWriteWithAnotherKeyBeforeItsFirstPoll() {
+        router(OLD);
+        CheckedArchive wrong =
+                new CheckedArchive("main", store(NEW), Optional.empty(), false, () -> CLUSTER);
+
+        assertThatThrownBy(() -> MapCopies.write(wrong.store(), MAP))
+                .isInstanceOf(UncheckedIOException.class)
+                .hasMessageContaining(store(OLD).keyIds().getFirst());
+        assertThat(MapCopies.newest(store(OLD), CLUSTER)).isEmpty();
+    }
+
+    @Test
+    void takesTheKeyOfAReleasedArchiveFromItsMap() {
+        MapCopies.write(store(OLD), MAP);
+
+        assertThat(router(NEW).allowsJobs()).isFalse();
+        assertThat(router(OLD).allowsJobs()).isTrue();
+    }
+
+    @Test
+    void theLaterOfTwoConcurrentClaimsIsWithdrawn() {
+        ArchiveMarks late = new ArchiveMarks(store(NEW), CLUSTER);
+        ArchiveMarks.Listing seen = late.list();
+        router(OLD);
+
+        assertThat(late.claim(seen)).isEmpty();
+        assertThat(router(OLD).allowsJobs()).isTrue();
+    }
+
+    @Test
+    void storesThatAreNotSharedHaveDifferentIdentities() {
+        String identity = router().view().getIdentity();
+        assertThat(router().view().getIdentity()).isEqualTo(identity);
+        objects = new MemoryObjectStore();
+
+        assertThat(router(Optional.of(BackupSetup.getDefaultInstance()), OLD).allowsJobs())
+                .isFalse();
+        assertThat(router().view().getIdentity()).isNotEmpty().isNotEqualTo(identity);
+    }
+
+    @Test
+    void aRouterThatMissedARotationDoesNotLockTheNewKeyOut() {
+        router(OLD);
+        router(Optional.of(BackupSetup.newBuilder().setRevision("new").build()), NEW, OLD);
+        router(Optional.of(BackupSetup.newBuilder().setRevision("old").build()), OLD, NEW);
+
+        assertThat(new ArchiveMarks(store(NEW), CLUSTER).readSetup().getSetup().getRevision())
+                .isEqualTo("new");
+    }
+
+    @Test
+    void reportsAGapWhileItIsOpenAndForADayButNotOneWithoutRecovery() {
+        Recovery recovery = new Recovery(7, "main", Instant.ofEpochMilli(5));
+        RecoveryJobState.Builder state = RecoveryJobState.newBuilder();
+        state.getStatusBuilder().addWindowsBuilder().setFromMs(10).setToMs(20);
+        state.getScanBuilder().setFrom(Versions.endOf(20));
+        assertThat(RecoveryGaps.newest(state.build(), recovery, 50)).isEmpty();
+
+        state.getScanBuilder().setFrom(Versions.endOf(30));
+        RecoveryGap.Builder gap = RecoveryGap.newBuilder().setFromMs(20);
+        assertThat(RecoveryGaps.newest(state.build(), recovery, 50)).contains(gap.build());
+
+        state.clearScan().getStatusBuilder().addWindowsBuilder().setFromMs(40).setToMs(50);
+        assertThat(RecoveryGaps.newest(state.build(), recovery, 50))
+                .contains(gap.setToMs(40).build());
+        assertThat(RecoveryGaps.newest(state.build(), recovery, 100_000_000)).isEmpty();
+        assertThat(
+                        RecoveryGaps.newest(
+                                state.build(),
+                                new Recovery(7, "main", Instant.ofEpochMilli(25)),
+                                50))
+                .isEmpty();
+    }
+}
