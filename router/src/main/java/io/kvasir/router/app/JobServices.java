@@ -1,5 +1,6 @@
 package io.kvasir.router.app;
 
+import com.google.common.collect.Sets;
 import io.grpc.BindableService;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
@@ -189,12 +190,10 @@ final class JobServices {
         if (!runsArchiveJobs) {
             runsArchiveJobs = true;
             Set<String> others = runner.kinds();
-            runner.takeOnly(job ->
-                    others.contains(job.kind())
-                            || job.kind().equals(BulkJobs.KIND)
-                            || backups.allows(job));
             backups.start(runner);
             transfers.register(runner);
+            Set<String> onArchives = Set.copyOf(Sets.difference(runner.kinds(), others));
+            runner.takeOnly(job -> !onArchives.contains(job.kind()) || backups.allows(job));
             measureJobs();
         }
     }

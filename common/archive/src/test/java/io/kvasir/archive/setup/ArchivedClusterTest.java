@@ -46,7 +46,7 @@ class ArchivedClusterTest {
     private void write(long cluster, long nowMs, Rebuild rebuild, ByteString... keys) {
         var marks =
                 new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(keys))), cluster);
-        marks.claim(marks.list()).orElseThrow();
+        assertThat(marks.claim(marks.list())).isPresent();
         var setup = BackupSetup.newBuilder().addAllKeys(List.of(keys)).setSecretAccessKey("hunter");
         marks.writeSetup(
                 ArchivedSetup.newBuilder()
