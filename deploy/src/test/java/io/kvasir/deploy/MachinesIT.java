@@ -51,7 +51,15 @@ class MachinesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lifecycle", "replacement", "recovery", "take-over", "renumbering", "full-disk"})
+    @ValueSource(
+            strings = {
+                "lifecycle",
+                "replacement",
+                "recovery",
+                "take-over",
+                "renumbering",
+                "full-disk"
+            })
     @Timeout(1200)
     void losesNoWrite(String scenario) throws Exception {
         assertThat(

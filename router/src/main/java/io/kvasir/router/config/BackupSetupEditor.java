@@ -13,14 +13,11 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.managed.Recovery;
-import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
-import io.kvasir.proto.internal.v1.DescribeSecretsRequest;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.ServerProgress;
 import io.kvasir.routing.Caller;
-import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.config.ClusterSecrets;
 import io.kvasir.runtime.config.Progress;
@@ -252,7 +249,7 @@ public record BackupSetupEditor(
     private void requirePassed(Deadline end) {
         while (true) {
             List<ServerProgress> failing =
-                    progress().stream()
+                    secrets.progress(CALL_TIMEOUT).stream()
                             .filter(each ->
                                     !each.getProblem().isEmpty()
                                             && !each.getProblem().equals(Progress.UNREACHED))
@@ -281,18 +278,6 @@ public record BackupSetupEditor(
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
-    }
-
-    private List<ServerProgress> progress() {
-        return DataPlane.await(
-                        core.controlPlane()
-                                .call(
-                                        ConfigStoreGrpc.getDescribeSecretsMethod(),
-                                        DescribeSecretsRequest.getDefaultInstance(),
-                                        false,
-                                        Deadline.after(
-                                                CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)))
-                .getServersList();
     }
 
     /// Succeeds only once the new key alone opens the archive.
@@ -348,7 +333,7 @@ public record BackupSetupEditor(
             throw e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.DEADLINE_EXCEEDED
                     ? new RequestFailedException(
                             ErrorCode.PRECONDITION_FAILED,
-                            "the router cannot use the archive: " + e.getMessage())
+                            "the router cannot use the archive: " + e.failure().message())
                     : e;
         }
     }

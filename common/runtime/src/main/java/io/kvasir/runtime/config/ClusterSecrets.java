@@ -31,6 +31,9 @@ public interface ClusterSecrets {
     /// @throws RequestFailedException if there is no leader, or it is behind this router's copy
     SortedMap<String, ByteString> read(Duration timeout);
 
+    /// Returns each router's progress with the leader's secrets. Blocks.
+    List<ServerProgress> progress(Duration timeout);
+
     /// Sets or deletes an entry if it has the expected value, and waits a few seconds until the
     /// routers have applied that. A change that has been made already succeeds again. Blocks.
     ///

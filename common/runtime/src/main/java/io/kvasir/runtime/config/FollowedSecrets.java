@@ -8,6 +8,7 @@ import io.kvasir.proto.internal.v1.ChangeConfigRequest;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
+import io.kvasir.proto.internal.v1.DescribeSecretsRequest;
 import io.kvasir.proto.internal.v1.DocumentState;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
 import io.kvasir.proto.v1.ServerProgress;
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
 public final class FollowedSecrets implements ClusterSecrets {
     /// How often a change is repeated because other entries have changed meanwhile.
     private static final int ATTEMPTS_MAX = 10;
+
+    private static final Duration ROLLOUT_MAX = Duration.ofSeconds(5);
+    private static final Duration ROLLOUT_POLL = Duration.ofMillis(200);
 
     private final Supplier<ClusterConfig> copy;
     private final ConfigFollower.Leader leader;
@@ -138,14 +142,47 @@ public final class FollowedSecrets implements ClusterSecrets {
                             .setSecrets(limited(document.build()))
                             .setDiscardCopies(discardsCopies);
             try {
-                return leader.call(ConfigStoreGrpc.getChangeConfigMethod(), change.build(), timeout)
-                        .getServersList();
+                return awaitRollout(
+                        leader.call(
+                                        ConfigStoreGrpc.getChangeConfigMethod(),
+                                        change.build(),
+                                        timeout)
+                                .getServersList());
             } catch (RequestFailedException e) {
                 if (e.code() != ErrorCode.CONDITION_FAILED || attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
             }
         }
+    }
+
+    @Override
+    public List<ServerProgress> progress(Duration timeout) {
+        return leader.call(
+                        ConfigStoreGrpc.getDescribeSecretsMethod(),
+                        DescribeSecretsRequest.getDefaultInstance(),
+                        timeout)
+                .getServersList();
+    }
+
+    /// The leader waits only briefly, because a call that can be repeated has a short deadline. The
+    /// change is committed, so a failure only ends the wait.
+    private List<ServerProgress> awaitRollout(List<ServerProgress> first) {
+        List<ServerProgress> routers = first;
+        long end = System.nanoTime() + ROLLOUT_MAX.toNanos();
+        try {
+            while (System.nanoTime() - end < 0
+                    && routers.stream()
+                            .anyMatch(each -> each.getProblem().equals(Progress.BEHIND))) {
+                Thread.sleep(ROLLOUT_POLL);
+                routers = progress(ROLLOUT_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RequestFailedException e) {
+            return routers;
+        }
+        return routers;
     }
 
     private static ConfigDocument limited(ConfigDocument document) {
