@@ -151,7 +151,7 @@ public final class VerifyRun {
                         options.work().resolve("recovery-file"));
             }
             if ((features.isPresent() || options.topology().machines())
-                    && initialLevel.has(Level.MOVING_MACHINES)
+                    && initialLevel.has(Level.BACKUP_SCHEDULES)
                     && options.unsafe().isEmpty()) {
                 workload.prepareSchedule();
             }

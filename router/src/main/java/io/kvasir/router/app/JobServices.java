@@ -15,6 +15,7 @@ import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.MountedDirectory;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJobs;
+import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
@@ -104,6 +105,7 @@ final class JobServices {
         Archives archives = parts.add(Archives.following(() -> opened));
         backups = parts.add(new Backups(core, data, jobs, clock));
         runner = new JobRunner(jobs);
+        backups.useSchedule(config.jobs().backupSchedule());
         backups.measure(registry);
         transfers = new Transfers(core, jobs, archives, backups, backups::parts);
         bulk = new BulkJobs(BulkContext.of(core, jobs, cache.dataWithExpired(), archives));
@@ -198,6 +200,10 @@ final class JobServices {
         }
     }
 
+    void useSchedule(Optional<Schedule> schedule) {
+        backups.useSchedule(schedule);
+    }
+
     void archiveConfig(Supplier<ClusterConfig> source) {
         backups.archiveConfig(source);
     }
@@ -249,7 +255,8 @@ final class JobServices {
     }
 
     List<HealthProblem> problems() {
-        return backups.problems();
+        return Stream.concat(backups.problems().stream(), backups.scheduleProblems().stream())
+                .toList();
     }
 
     Features features() {

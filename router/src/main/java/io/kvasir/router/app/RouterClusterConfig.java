@@ -147,6 +147,7 @@ final class RouterClusterConfig {
                 changed -> {
                     List<String> archives = changed.jobs().archives();
                     jobs.useArchives(archives, excludedFrom(archives));
+                    jobs.useSchedule(changed.jobs().backupSchedule());
                     access.setAuditLevel(changed.security().audit());
                     slow.setThreshold(changed.slowRequest());
                 };

@@ -204,6 +204,7 @@ final class MethodRules {
                 Check.ONCE,
                 (request, access) ->
                         access.requireOnBackup("DeleteBackup", Resource.TABLES, request.getId()));
+        once(BackupsGrpc.getDescribeScheduleMethod(), _ -> listBackups(""));
         once(BackupsGrpc.getListBackupsMethod(), request -> listBackups(request.getTable()));
         once(
                 BackupsGrpc.getListRecoverableTablesMethod(),

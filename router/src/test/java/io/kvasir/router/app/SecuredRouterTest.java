@@ -138,6 +138,7 @@ class SecuredRouterTest {
             DescribeBackup | dynamodb:DescribeBackup | */backup/1 | id:'1'
             DeleteBackup | dynamodb:DeleteBackup | */backup/1 | id:'1'
             ListBackups | dynamodb:ListBackups | * |
+            DescribeSchedule | dynamodb:ListBackups | * |
             ListRecoverableTables | dynamodb:ListBackups | things | @T
             UpdateRecovery | dynamodb:UpdateContinuousBackups | things | @T
             DescribeRecovery | dynamodb:DescribeContinuousBackups | things | @T

@@ -27,6 +27,7 @@ public final class AdminMethods {
                     "kvasir.v1.Backups/DescribeRecovery",
                     "kvasir.v1.Backups/ListRecoverableTables",
                     "kvasir.v1.Backups/DescribeRestore",
+                    "kvasir.v1.Backups/DescribeSchedule",
                     "kvasir.v1.LinkedRegions/ListRegions",
                     "kvasir.v1.Regions/ListReplicas",
                     "kvasir.v1.Regions/CheckReplicas");
