@@ -1,6 +1,6 @@
 /* Backups and point-in-time recovery, of one table or of all. */
 import { call, change } from './api.js';
-import { button, card, dialog, field, figure, grid, h, input, pill, progress, quiet, toast } from './dom.js';
+import { button, card, dialog, field, figure, fill, grid, h, input, pill, progress, quiet, toast } from './dom.js';
 import { bytes, count, moment, plural, span } from './format.js';
 import { tableName } from './tables.js';
 
@@ -45,14 +45,18 @@ export function backupCards(page, table) {
 function scheduleCard(page) {
   const schedule = grid('schedule', [
     ['Keeps', (each) => each.schedule.split(',').map((term) => h('p', {}, h('code', {}, term)))],
-    ['State', (each) => [pill(scheduleState(each)), h('p', {}, each.error), affected('Overdue', each.missed), affected('Damaged', each.damaged), each.findings.map((finding) => h('p', {}, finding))]],
+    ['State', (each) => pill(scheduleState(each))],
     ['Newest restorable state', (each) => [each.restorableMs && h('p', {}, h('strong', {}, `${span(each.timeMs - each.restorableMs)} old`), ` at most (${each.oldestTable})`), affected('None yet', each.unprotected)]],
     ['Last run', (each) => Number(each.lastRunMs) > 0 && moment(each.lastRunMs)],
     ['Next run', (each) => Number(each.nextRunMs) > 0 && moment(each.nextRunMs)],
     figure('Verified backups', (each) => each.backups, count),
   ], ['Off. Turn it on with ', h('code', {}, 'kvasir backup schedule daily=7 weekly=4'), '.']);
-  page.poll(IDLE_MS, () => call('DescribeSchedule', {}), (status) => schedule.show(status.schedule ? [status] : []), schedule.say);
-  return card('Schedule', null, schedule);
+  const notice = h('div', { class: 'notice warn stack' });
+  page.poll(IDLE_MS, () => call('DescribeSchedule', {}), (status) => {
+    schedule.show(status.schedule ? [status] : []);
+    fill(notice, affected('Overdue', status.missed), affected('Damaged', status.damaged), [status.error, ...status.findings].map((text) => text && h('p', {}, text)));
+  }, schedule.say);
+  return card('Schedule', null, schedule, notice);
 }
 
 function scheduleState(status) {
