@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +128,7 @@ final class TakeOver {
                         SurvivingMaps.readable(
                                 MachineRecovery.maps(directory, screen::warn), screen::warn);
                 await(() -> recoverControlPlane(admin, map));
-                await(() -> recoverPartitions(admin));
-                await(() -> removeLost(admin));
+                await(() -> recoverPartitions(admin).or(() -> removeLost(admin)));
             }
         }
         file.clear();
@@ -273,13 +273,20 @@ final class TakeOver {
     }
 
     private Optional<String> recoverPartitions(ClusterAdmin admin) throws IOException {
-        List<String> down =
-                admin.machines().list().getMachinesList().stream()
-                        .filter(each ->
-                                !each.getAlive() && each.getState() != MachineStatus.State.REMOVED)
-                        .map(MachineStatus::getId)
-                        .filter(plan.survivors()::contains)
-                        .toList();
+        List<String> down = new ArrayList<>();
+        for (MachineStatus each : admin.machines().list().getMachinesList()) {
+            if (each.getAlive() && plan.lost().contains(each.getId())) {
+                throw new IOException(
+                        "the take-over is canceled, because the control plane has a response from "
+                                + each.getId()
+                                + "; see `kvasir cluster health`");
+            }
+            if (!each.getAlive()
+                    && each.getState() != MachineStatus.State.REMOVED
+                    && plan.survivors().contains(each.getId())) {
+                down.add(each.getId());
+            }
+        }
         if (!down.isEmpty()) {
             return absent(down);
         }
