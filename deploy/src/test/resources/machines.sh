@@ -303,6 +303,58 @@ renumbering() {
   stop_load
 }
 
+is_waiting() { [ "$(ip netns exec h20 curl -sk -o /dev/null -o /dev/null -w '%{http_code} ' "https://10.0.0.$1:7480"/{healthz,readyz})" = '200 503 ' ]; }
+has_logged() { grep -qF "$2" "$folder/m$1.log"; }
+has_three_voters() { (($(on "$1" machine list | grep -c voter) == 3)); }
+start_from_file() { KVASIR_JOIN_SECRET=$(cat "$folder/token") KVASIR_MACHINES=$machines start "$1"; }
+
+one-file() {
+  ip netns exec h20 "$kvasir" machine secret >"$folder/token"
+  machines=10.0.0.3,10.0.0.1,10.0.0.2
+  step "start three machines at once"
+  local began=$SECONDS
+  for each in 3 2 1; do start_from_file "$each"; done
+  started 1 2 3
+  await has_three_voters 1
+  [[ $(healthy 1) != *'one copy'* ]]
+  step "three copies after $((SECONDS - began)) s"
+  on 1 table create Load -p id
+  on 1 machine names db.example.net
+  touch "$folder/acknowledged"
+  connect 2
+  start_load
+
+  step "wipe the first, and start it from the same file"
+  power_off 1
+  rm -r "$folder/m1"
+  start_from_file 1
+  started 1
+  healthy 1
+  has_three_voters 1
+  [ "$(id_of 2 1)" = machine-4 ]
+
+  step "remove the third, which revokes the secret"
+  power_off 3
+  [[ $(on 1 machine remove --now "$(id_of 1 3)") = *'machine accept-secret'* ]]
+  rm -r "$folder/m3"
+  machines=10.0.0.1,10.0.0.2,late.example.net
+  start_from_file 3
+  await has_logged 3 'resolves to this machine'
+  await is_waiting 3
+  echo 10.0.0.3 late.example.net >>"$folder/hosts"
+  await has_logged 3 'does not accept this one'
+  await is_waiting 3
+
+  step "accept the secret again, with a name for the third"
+  local accept=(machine accept-secret --join-secret-file "$folder/token" --machines "$machines")
+  [[ $(on 2 "${accept[@]}" 2>&1) = *'was revoked'* ]]
+  on 2 "${accept[@]}" --reuse
+  started 3
+  healthy 3
+  has_three_voters 3
+  stop_load
+}
+
 has_ballast() { (($(stat -c %s "$folder/m1/node/ballast") == 32 << 20)); }
 
 full-disk() {

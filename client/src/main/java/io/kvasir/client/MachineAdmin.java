@@ -1,5 +1,7 @@
 package io.kvasir.client;
 
+import com.google.protobuf.ByteString;
+import io.kvasir.proto.v1.AcceptJoinSecretRequest;
 import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.ListMachinesRequest;
 import io.kvasir.proto.v1.MachineList;
@@ -47,11 +49,26 @@ public final class MachineAdmin {
                 .getToken();
     }
 
-    /// Revokes all join tokens.
+    /// Revokes all join tokens, and the join secret.
     public MachineList revokeJoinTokens() {
         return calls.call(
                 MachinesGrpc.getRevokeJoinTokensMethod(),
                 RevokeJoinTokensRequest.getDefaultInstance());
+    }
+
+    /// Makes the cluster admit empty machines that have this join secret and one of these
+    /// addresses, instead of any earlier secret. The secret gives access to all data.
+    ///
+    /// @param addresses each `host` or `host:agentPort`
+    /// @param reuse whether a secret that was revoked is accepted again
+    public MachineList acceptJoinSecret(String secret, List<String> addresses, boolean reuse) {
+        return calls.call(
+                MachinesGrpc.getAcceptJoinSecretMethod(),
+                AcceptJoinSecretRequest.newBuilder()
+                        .setSecret(ByteString.copyFromUtf8(secret))
+                        .addAllAddresses(addresses)
+                        .setReuse(reuse)
+                        .build());
     }
 
     /// Replaces the DNS names and addresses that all machines' certificates share.

@@ -55,6 +55,7 @@ class MachinesIT {
             strings = {
                 "lifecycle",
                 "replacement",
+                "one-file",
                 "recovery",
                 "take-over",
                 "renumbering",

@@ -29,6 +29,7 @@ final class FaultFactory {
 
     private final DisposableCluster cluster;
     private final ClusterWatch watch;
+    private final RandomGenerator random;
     private final Healing healing;
     private final TargetSelector aim;
     private final ProcessFaults processes;
@@ -47,6 +48,7 @@ final class FaultFactory {
         this.overload = overload;
         this.cluster = cluster;
         this.watch = watch;
+        this.random = random;
         this.healing = healing;
         this.aim = new TargetSelector(cluster, watch, random);
         this.processes = new ProcessFaults(cluster, healing, aim, random);
@@ -111,6 +113,10 @@ final class FaultFactory {
                     cluster.zones().isEmpty()
                             ? Optional.of("requires --stretched")
                             : Optional.empty();
+            case MACHINES ->
+                    cluster.nodes().getFirst().isMachine()
+                            ? Optional.empty()
+                            : Optional.of("requires --machines");
             case OTHER_BUILD -> Optional.of("requires --upgrade-from");
         };
     }
@@ -168,6 +174,8 @@ final class FaultFactory {
             case RESTART -> processes.restarted(aim.node());
             case ROLLING_RESTART -> processes.rolling();
             case WIPE -> processes.wiped(aim.node());
+            case MACHINE_WIPE ->
+                    new MachineWipeFault(cluster, watch, healing).make(processes, random);
             case COPY_DISTURBED -> processes.wipedAndDisturbed(aim.follower());
             case TORN_LOG -> processes.tornLog();
             case FLIPPED_LOG -> processes.flippedLog();

@@ -26,6 +26,7 @@ public enum FaultKind {
     RESTART(Needs.NOTHING, "a node shuts down gracefully and restarts"),
     ROLLING_RESTART(Needs.NOTHING, "all nodes restart, one at a time"),
     WIPE(Needs.NOTHING, "a node loses its disk"),
+    MACHINE_WIPE(Needs.MACHINES, "a machine loses its whole directory, and replaces itself"),
     COPY_DISTURBED(
             Needs.NOTHING,
             "a node loses its disk, and a leader is killed during snapshot transfer"),
@@ -114,6 +115,7 @@ public enum FaultKind {
         REGIONS,
         THREE_REGIONS,
         ZONES,
+        MACHINES,
         OTHER_BUILD
     }
 
@@ -222,6 +224,7 @@ public enum FaultKind {
     public boolean destroys() {
         return switch (this) {
             case WIPE,
+                    MACHINE_WIPE,
                     COPY_SLOW,
                     COPY_DISTURBED,
                     TORN_LOG,

@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
         description =
                 "Manage the machines of `kvasir start`, their join tokens and their certificates.",
         subcommands = {
+            AcceptSecretCommand.class,
             AuthorityCommand.class,
             EnvCommand.class,
             ListMachinesCommand.class,

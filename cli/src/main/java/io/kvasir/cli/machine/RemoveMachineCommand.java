@@ -94,7 +94,7 @@ If it was compromised, also check the members, users and settings for additions.
                                         + " is removed, and the join tokens from before that are revoked. The members are "
                                         + Members.ids(after, _ -> true)
                                         + ".");
-                screen.out().print(AFTER_REMOVAL);
+                screen.out().print(AcceptSecretCommand.advice(after) + AFTER_REMOVAL);
             }
             return status;
         }

@@ -152,7 +152,7 @@ public final class StartCommand implements Callable<Integer> {
                 screen.out()
                         .println(
                                 machine.id()
-                                        + " was removed from the cluster; erase "
+                                        + " was removed from the cluster; disable its service, and then erase "
                                         + directory.path());
             }
             return takeOver.isDue();

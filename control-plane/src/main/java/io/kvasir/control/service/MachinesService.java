@@ -22,6 +22,7 @@ import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
 import io.kvasir.proto.internal.v1.RefreshRequest;
+import io.kvasir.proto.v1.AcceptJoinSecretRequest;
 import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.CreateJoinTokenResponse;
 import io.kvasir.proto.v1.ListMachinesRequest;
@@ -102,6 +103,12 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
     public void revokeJoinTokens(
             RevokeJoinTokensRequest request, StreamObserver<MachineList> reply) {
         respond(reply, now -> now.registry().revokingJoins());
+    }
+
+    @Override
+    public void acceptJoinSecret(
+            AcceptJoinSecretRequest request, StreamObserver<MachineList> reply) {
+        respond(reply, now -> ListedAdmissions.accepting(now, request));
     }
 
     @Override

@@ -387,6 +387,10 @@ final class MethodRules {
         once(MaintenanceGrpc.getCheckHealthMethod(), _ -> describe);
         once(MaintenanceGrpc.getDescribeZonesMethod(), _ -> describe);
         once(MachinesGrpc.getListMachinesMethod(), _ -> describe);
+        // Under an action of its own, it would get past policies that deny join tokens.
+        once(
+                MachinesGrpc.getAcceptJoinSecretMethod(),
+                _ -> Permission.kvasir("CreateJoinToken", Resource.ACCOUNT));
         for (MethodDescriptor<?, ?> method : methods) {
             String action = Objects.requireNonNull(method.getBareMethodName());
             once(method, _ -> Permission.kvasir(action, Resource.ACCOUNT));

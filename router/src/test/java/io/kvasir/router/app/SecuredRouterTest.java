@@ -174,6 +174,7 @@ class SecuredRouterTest {
             ListMachines | kvasir:DescribeCluster | |
             RemoveMachine | kvasir:RemoveMachine | |
             CreateJoinToken | kvasir:CreateJoinToken | |
+            AcceptJoinSecret | kvasir:CreateJoinToken | |
             RevokeJoinTokens | kvasir:RevokeJoinTokens | |
             SetSharedNames | kvasir:SetSharedNames | |
             RotateAuthority | kvasir:RotateAuthority | |
