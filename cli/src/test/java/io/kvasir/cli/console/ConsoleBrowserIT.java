@@ -217,7 +217,7 @@ class ConsoleBrowserIT {
         press("Create backup");
         press("Back up");
         see("#backups", "Orders", "available");
-        see("#schedule", "kvasir backup schedule");
+        see("section[aria-label=Schedule]", "kvasir backup schedule");
         requireReadable("backups");
         press("Restore");
         see("dialog", "to a new table?");
