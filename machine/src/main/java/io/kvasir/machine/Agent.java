@@ -122,7 +122,7 @@ final class Agent implements AutoCloseable {
     /// Catches up with the peers before any server starts.
     ///
     /// @throws InvalidArgumentException if the machine may not run
-    void catchUp() throws IOException {
+    void catchUp() throws IOException, InterruptedException {
         Map<Peer, Members> responses = members.responses(self.getKey(), settings.seeds(), tls);
         List<Members> peers = Members.oldestFirst(responses.values());
         Optional<Members> rival = peers.stream().filter(members::isContestedBy).findAny();

@@ -98,6 +98,10 @@ final class HostAddress {
         return found.getFirst();
     }
 
+    static boolean isName(String host) {
+        return !host.contains(":") && !host.matches("[\\d.]+");
+    }
+
     static boolean isLoopback(String host) {
         return host.equals("localhost") || host.equals("::1") || host.matches("127(\\.\\d+){3}");
     }

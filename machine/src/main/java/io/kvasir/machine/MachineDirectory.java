@@ -52,8 +52,8 @@ public record MachineDirectory(Path path) {
     /// token fails instead of creating a separate cluster.
     static final String JOINING = "joining";
 
-    /// The host of a move that the operator has requested, until the member list has it. A restart
-    /// in between needs no `--host`.
+    /// The host of a move that the operator has requested, until it is confirmed. A restart in
+    /// between needs no `--host`.
     static final String MOVING = "moving";
 
     /// The file with the age of this directory, and those that the other members have announced.

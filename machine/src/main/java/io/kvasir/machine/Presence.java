@@ -36,14 +36,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// - *Arriving* ([#arrive]): no server runs yet. The peers that respond call the machine back.
 /// - *Unconfirmed*: no peer has responded. The servers run, because somebody has to be first, and
-///   the machine asks for a call-back every second.
-/// - *Confirmed*: a peer has reached this process, or it is the only voter. Every five seconds it
+///   the machine asks for a call-back every second. The cluster's only voter already takes its new
+///   location, for its certificate and the tokens.
+/// - *Confirmed*: a peer has reached this process, or it is the only member. Every five seconds it
 ///   raises its age, announces that and its location, and learns those of the others.
 ///
 /// Invariants:
 ///
-/// - Only a confirmed machine changes its age or its location. A copy therefore cannot catch up by
-///   trying again, and cannot draw the peers away from its original.
+/// - Only a confirmed machine raises its age, or announces a location. A copy therefore cannot
+///   catch up by trying again, and cannot draw the peers away from its original.
 /// - An age is stored before it is announced, so no crash makes a directory look old.
 /// - The options of a move are stored only once the move has passed these checks.
 ///
@@ -57,6 +58,9 @@ final class Presence implements AutoCloseable {
     private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration CALL_BACK_TIMEOUT = Duration.ofSeconds(12);
     private static final int ANNOUNCED_TO_MAX = 3;
+
+    /// The time for which a JVM remembers a name's address.
+    private static final Duration DNS_CACHE = Duration.ofSeconds(30);
 
     private final MachineDirectory directory;
     private final MachineSettings settings;
@@ -111,24 +115,13 @@ final class Presence implements AutoCloseable {
     /// @param peers those that have just responded
     /// @throws InvalidArgumentException if this process may not act as the member
     /// @throws IOException if no peer reaches it, which a later start may find repaired
-    void arrive(Collection<Peer> peers) throws IOException {
+    void arrive(Collection<Peer> peers) throws IOException, InterruptedException {
         settings.requireRequestedIfMoved(known());
-        isMove = settings.isMove();
+        isMove = settings.isMove() || directory.has(MachineDirectory.MOVING);
         if (isMoving() && Peer.of(known()).identify(tls, incarnation) == Peer.Responder.OTHER) {
             throw runsElsewhere(Peer.of(known()).address());
         }
-        List<Integer> ports =
-                Stream.of(Port.CONTROL, Port.CONTROL_RAFT, Port.STORAGE, Port.RAFT)
-                        .map(settings::port)
-                        .toList();
-        Map<Peer, CallBackResponse> findings;
-        try (var _ = CallBackPorts.open(settings.bind(), ports, incarnation)) {
-            findings = callBack(peers, ports);
-            if (!findings.isEmpty() && !isReached(findings)) {
-                // One slow moment of either machine must not end the start.
-                findings = callBack(findings.keySet(), ports);
-            }
-        }
+        Map<Peer, CallBackResponse> findings = callBackAllPorts(peers);
         if (isMoving()) {
             requireLevel();
         }
@@ -138,10 +131,31 @@ final class Presence implements AutoCloseable {
         if (isMove) {
             settings.storeMove();
         }
-        if (!findings.isEmpty() || isOnlyVoter()) {
-            confirm(findings.keySet());
-        }
+        conclude(findings);
         loop.start();
+    }
+
+    /// A call-back that fails is repeated: once, because either machine may have had a slow moment,
+    /// and for a DNS name until the peers' caches have expired.
+    private Map<Peer, CallBackResponse> callBackAllPorts(Collection<Peer> peers)
+            throws IOException, InterruptedException {
+        List<Integer> ports =
+                Stream.of(Port.CONTROL, Port.CONTROL_RAFT, Port.STORAGE, Port.RAFT)
+                        .map(settings::port)
+                        .toList();
+        long end =
+                System.nanoTime() + (HostAddress.isName(settings.host()) ? DNS_CACHE.toNanos() : 0);
+        try (var _ = CallBackPorts.open(settings.bind(), ports, incarnation)) {
+            for (boolean isFirst = true; ; isFirst = false) {
+                boolean isLast = !isFirst && System.nanoTime() - end > 0;
+                Map<Peer, CallBackResponse> findings = callBack(peers, ports);
+                if (findings.isEmpty() || isReached(findings) || isLast) {
+                    return findings;
+                }
+                warn(unreachable(findings));
+                Thread.sleep(UNCONFIRMED_PERIOD);
+            }
+        }
     }
 
     /// @throws InvalidArgumentException if a peer finds that this is a copy
@@ -196,11 +210,21 @@ final class Presence implements AutoCloseable {
         }
     }
 
-    private boolean isOnlyVoter() {
-        return sightings.members().controlPlanes().equals(List.of(known()));
+    private void conclude(Map<Peer, CallBackResponse> findings) {
+        List<Machine> own = List.of(known());
+        if (isReached(findings) || sightings.members().current().equals(own)) {
+            confirm(findings.keySet());
+        } else if (!findings.isEmpty()) {
+            warn(unreachable(findings));
+        } else if (sightings.members().controlPlanes().equals(own)) {
+            relocate();
+        } else if (isMoving()) {
+            warn(
+                    "No member responds to confirm the move; if the others have moved too, pass one of their new addresses as --seeds");
+        }
     }
 
-    private void confirm(Collection<Peer> witnesses) {
+    private void relocate() {
         if (isMoving()) {
             LOG.info("{} has moved from {} to {}", self.getId(), knownHost(), settings.host());
             Location moved =
@@ -210,6 +234,10 @@ final class Presence implements AutoCloseable {
                             .build();
             sightings.addLocations(Map.of(self.getId(), moved));
         }
+    }
+
+    private void confirm(Collection<Peer> witnesses) {
+        relocate();
         if (sightings.age(self.getId()) > age) {
             LOG.warn(
                     "{} is older than the members have seen it, and may lack writes that it has acknowledged",
@@ -286,15 +314,7 @@ final class Presence implements AutoCloseable {
                 sightings.members().responses(self.getKey(), settings.seeds(), tls);
         lists.values().forEach(each -> sightings.addLocations(each.locations()));
         settings.requireRequestedIfMoved(known());
-        Map<Peer, CallBackResponse> findings = callBack(lists.keySet(), List.of());
-        if (isReached(findings) || isOnlyVoter()) {
-            confirm(findings.keySet());
-        } else if (!findings.isEmpty()) {
-            warn(unreachable(findings));
-        } else if (isMoving()) {
-            warn(
-                    "No member responds to confirm the move; if the others have moved too, pass one of their new addresses as --seeds");
-        }
+        conclude(callBack(lists.keySet(), List.of()));
     }
 
     private void warn(String problem) {

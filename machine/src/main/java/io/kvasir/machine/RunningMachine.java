@@ -120,7 +120,7 @@ public final class RunningMachine implements AutoCloseable {
         agent = parts.add(new Agent(directory, settings, tls, ports.connections("agent")));
     }
 
-    private void startAgent() throws IOException {
+    private void startAgent() throws IOException, InterruptedException {
         agent.catchUp();
         parts.add(this::stopControlPlane);
         followAppointment(agent.self().orElseThrow());
