@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /// namespaces' names are mounted privately and disappear with the run, however it ends.
 public final class Namespaces implements Backend {
     private static final int CLIENTS_ADDRESS = 254;
+    private static final int SECOND_ADDRESSES = 100;
 
     /// The directory in which `ip` registers network namespaces.
     private static final String NAMES = "/run/netns";
@@ -129,6 +130,15 @@ public final class Namespaces implements Backend {
         ip("-n", space, "link", "set", "eth0", "up");
         ip("-n", space, "link", "set", "lo", "up");
         addresses.put(server.name(), subnet + number);
+    }
+
+    @Override
+    public String secondAddress(ServerProcess server) {
+        String first = Addresses.of(addresses, server.name());
+        String second =
+                subnet + (Integer.parseInt(first.substring(subnet.length())) + SECOND_ADDRESSES);
+        ip("-n", server.name(), "addr", "replace", second + "/24", "dev", "eth0");
+        return second;
     }
 
     @Override

@@ -176,6 +176,7 @@ final class FaultFactory {
             case WIPE -> processes.wiped(aim.node());
             case MACHINE_WIPE ->
                     new MachineWipeFault(cluster, watch, healing).make(processes, random);
+            case MACHINE_MOVE -> machine.moved(cluster.backend());
             case COPY_DISTURBED -> processes.wipedAndDisturbed(aim.follower());
             case TORN_LOG -> processes.tornLog();
             case FLIPPED_LOG -> processes.flippedLog();

@@ -27,6 +27,7 @@ public enum FaultKind {
     ROLLING_RESTART(Needs.NOTHING, "all nodes restart, one at a time"),
     WIPE(Needs.NOTHING, "a node loses its disk"),
     MACHINE_WIPE(Needs.MACHINES, "a machine loses its whole directory, and replaces itself"),
+    MACHINE_MOVE(Needs.MACHINES, "a machine restarts at another address, and later returns"),
     COPY_DISTURBED(
             Needs.NOTHING,
             "a node loses its disk, and a leader is killed during snapshot transfer"),
@@ -213,8 +214,9 @@ public enum FaultKind {
                     HALVES,
                     BRIDGE ->
                     2;
-            // The leader stays in place but is unreachable for clients.
-            case PEERS_ONLY -> 2;
+            // The leader stays in place but is unreachable for clients. Direct clients have no
+            // address book, and so do not find a machine that has moved.
+            case PEERS_ONLY, MACHINE_MOVE -> 2;
             default -> 1;
         };
     }

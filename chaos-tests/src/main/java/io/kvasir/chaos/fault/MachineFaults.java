@@ -1,6 +1,7 @@
 package io.kvasir.chaos.fault;
 
 import io.kvasir.chaos.cluster.ArchiveDirectory;
+import io.kvasir.chaos.cluster.Backend;
 import io.kvasir.chaos.cluster.CpuQuota;
 import io.kvasir.chaos.cluster.FakeClock;
 import io.kvasir.chaos.cluster.LoopDisks;
@@ -13,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Faults in a process's environment: disk, power, clocks and CPU.
+/// Faults in a process's environment: disk, power, clocks, CPU and address.
 final class MachineFaults {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final long LASTS_MILLIS_MIN = 2_000;
@@ -107,6 +108,26 @@ final class MachineFaults {
         node.stop(STOP_TIMEOUT);
         FakeClock.right(node);
         return ProcessFaults.started(List.of(node));
+    }
+
+    /// A machine becomes ready at an address only if its peers have found it there.
+    Fault moved(Backend backend) {
+        ServerProcess machine = aim.leader();
+        String home = machine.host();
+        return new Fault(
+                machine.name(),
+                lasts(),
+                () -> restartedAt(machine, backend.secondAddress(machine)),
+                () -> restartedAt(machine, home));
+    }
+
+    private static String restartedAt(ServerProcess machine, String address) {
+        machine.kill();
+        machine.change("host", address);
+        machine.change("bind", address);
+        String revived = ProcessFaults.started(List.of(machine));
+        machine.awaitReplicas(RESUME_TIMEOUT);
+        return Fault.details("at " + address, revived);
     }
 
     Fault archiveOutage(ArchiveDirectory archive) {
