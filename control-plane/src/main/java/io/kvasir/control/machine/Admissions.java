@@ -127,7 +127,8 @@ public final class Admissions {
         members.setMachinesMade(members.getMachinesMade() + 1);
         boolean isNameTaken =
                 members.getMachinesList().stream()
-                        .filter(each -> Fleet.isMember(each) && each.hasLocation())
+                        .filter(Fleet::isMember)
+                        .filter(each -> !MachineAddresses.current(each).equals(each.getAddress()))
                         .anyMatch(each ->
                                 each.getAddress().getHost().equalsIgnoreCase(address.getHost()));
         Machine.Builder added =
