@@ -50,6 +50,7 @@ import io.kvasir.proto.v1.RepairIndexRequest;
 import io.kvasir.proto.v1.ScrubPartitionsRequest;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.SplitPartitionRequest;
+import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.TransferLeaderRequest;
 import io.kvasir.proto.v1.Zones;
@@ -69,6 +70,11 @@ public final class ClusterAdmin {
     /// Returns the API for the machines of `kvasir start`.
     public MachineAdmin machines() {
         return new MachineAdmin(calls);
+    }
+
+    /// Describes a table, with the region and account of its ARN.
+    public TableResponse table(String name) {
+        return calls.call(TablesGrpc.getDescribeTableMethod(), Requests.describeTable(name));
     }
 
     /// Returns the API that links clusters of `kvasir start` as regions.

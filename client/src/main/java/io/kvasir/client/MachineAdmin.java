@@ -2,6 +2,7 @@ package io.kvasir.client;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.proto.v1.AcceptJoinSecretRequest;
+import io.kvasir.proto.v1.ChangeSharedNamesRequest;
 import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.ListMachinesRequest;
 import io.kvasir.proto.v1.MachineList;
@@ -37,7 +38,8 @@ public final class MachineAdmin {
                 RemoveMachineRequest.newBuilder().setId(id).setImmediately(immediately).build());
     }
 
-    /// Creates a token that admits machines, and so gives access to all data and secrets.
+    /// Creates a token that admits machines, and so gives access to all data and secrets. It ends
+    /// early if this client's access key is removed, or its session ends.
     ///
     /// @param validity from 1 second to 7 days
     public String createJoinToken(Duration validity) {
@@ -76,6 +78,13 @@ public final class MachineAdmin {
         return calls.call(
                 MachinesGrpc.getSetSharedNamesMethod(),
                 SetSharedNamesRequest.newBuilder().addAllNames(names).build());
+    }
+
+    /// Adds and removes shared names in one step, and keeps the others.
+    public MachineList changeSharedNames(List<String> add, List<String> remove) {
+        return calls.call(
+                MachinesGrpc.getChangeSharedNamesMethod(),
+                ChangeSharedNamesRequest.newBuilder().addAllAdd(add).addAllRemove(remove).build());
     }
 
     /// Adds a second certificate authority, or with `finish` switches to it and drops the first.

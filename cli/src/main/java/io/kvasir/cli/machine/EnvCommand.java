@@ -1,10 +1,12 @@
 package io.kvasir.cli.machine;
 
+import io.kvasir.access.policy.Account;
 import io.kvasir.cli.context.ContextCommand;
 import io.kvasir.cli.option.Contexts.DynamoDb;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.machine.CustomCertificate;
+import io.kvasir.machine.MachineAccount;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -79,9 +81,13 @@ public final class EnvCommand implements Callable<Integer> {
                         + settings.port(MachineSettings.Port.DYNAMODB);
         Optional<Path> authority =
                 Optional.of(directory.authorities()).filter(_ -> custom.isEmpty());
+        Account account = MachineAccount.of(directory);
         ContextCommand variables = new ContextCommand(screen);
         variables.export(
-                new DynamoDb(url, key.getKey(), key.getValue()), Optional.empty(), authority);
+                new DynamoDb(url, key.getKey(), key.getValue()),
+                Optional.of(account.region()),
+                authority);
+        variables.export("AWS_ACCOUNT_ID", account.id());
         variables.export("AWS_ENDPOINT_URL_STS", url);
         variables.export("AWS_ENDPOINT_URL_APPLICATION_AUTO_SCALING", url);
         // Standard output stays a list of variables, for the programs that read it.

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             AuthorityCommand.class,
             EnvCommand.class,
             ListMachinesCommand.class,
+            ListTokensCommand.class,
             NamesCommand.class,
             RecoverMachineCommand.class,
             RemoveMachineCommand.class,

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "token",
         description =
-                "Print a new token for `kvasir start --join`. It admits any number of machines, which get all data and secrets.",
+                "Print a new token for `kvasir start --join`. It admits any number of machines, which get all data and secrets. It ends with the access key or session that creates it.",
         mixinStandardHelpOptions = true)
 public final class TokenCommand implements Callable<Integer> {
     private final Screen screen;

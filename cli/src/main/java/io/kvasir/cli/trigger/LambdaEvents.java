@@ -42,19 +42,19 @@ public final class LambdaEvents {
     private volatile TableDescription table;
 
     public LambdaEvents(KvasirClient client, TableDescription table, String region) {
-        this(client, table, region, Optional.empty());
+        this(client, table, new TableArn(region, TableArn.DEFAULT.account()), Optional.empty());
     }
 
     /// @param filter selects the records to deliver; empty for all
     LambdaEvents(
             KvasirClient client,
             TableDescription table,
-            String region,
+            TableArn arns,
             Optional<Predicate<JsonNode>> filter) {
         this.filter = filter;
         this.client = client;
         this.table = table;
-        this.arns = new TableArn(region, TableArn.DEFAULT.account());
+        this.arns = arns;
     }
 
     public EventFormat formatOf(TakenChanges batch) {

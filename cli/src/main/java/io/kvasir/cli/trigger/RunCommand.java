@@ -16,6 +16,8 @@ import io.kvasir.engines.trigger.Target;
 import io.kvasir.engines.trigger.Trigger;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.TableResponse;
+import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.lifecycle.Closing;
@@ -138,9 +140,8 @@ public final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--region",
             paramLabel = "REGION",
-            defaultValue = "us-east-1",
-            description = "The AWS region reported in events (default: us-east-1).")
-    private String region;
+            description = "The AWS region reported in events (default: the cluster's).")
+    private @Nullable String region;
 
     @Option(
             names = "--metrics-port",
@@ -175,11 +176,21 @@ public final class RunCommand implements Callable<Integer> {
             KvasirClient client = parts.add(connection.open());
             run(
                     client,
-                    new LambdaEvents(client, client.describeTable(table), region, filter),
+                    new LambdaEvents(client, client.describeTable(table), arns(client), filter),
                     target,
                     pause);
             return 0;
         }
+    }
+
+    private TableArn arns(KvasirClient client) {
+        TableResponse described = client.admin().table(table);
+        // A router of 0.5.0 reports neither.
+        TableArn cluster =
+                described.getRegion().isEmpty()
+                        ? TableArn.DEFAULT
+                        : new TableArn(described.getRegion(), described.getAccount());
+        return region == null ? cluster : new TableArn(region, cluster.account());
     }
 
     private Target target(Duration limit, Closing parts) {

@@ -21,6 +21,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -76,14 +77,16 @@ public final class CanCommand implements Callable<Integer> {
     @Option(
             names = "--region",
             paramLabel = "REGION",
-            description = "The routers' dynamodb-region. Default: ${DEFAULT-VALUE}.")
-    private String region = Account.DEFAULT.region();
+            description =
+                    "The routers' dynamodb-region. Default: the cluster's; us-east-1 with --file.")
+    private @Nullable String region;
 
     @Option(
             names = "--account",
             paramLabel = "ID",
-            description = "The routers' dynamodb-account. Default: ${DEFAULT-VALUE}.")
-    private String accountId = Account.DEFAULT.id();
+            description =
+                    "The routers' dynamodb-account. Default: the cluster's; 123456789012 with --file.")
+    private @Nullable String accountId;
 
     private final Screen screen;
 
@@ -93,7 +96,8 @@ public final class CanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Users users = source.read();
+        UsersOption.Read read = source.read();
+        Users users = read.users();
         User user = caller(users);
         Optional<Policy> ofResource =
                 Optional.ofNullable(resourcePolicy)
@@ -101,7 +105,10 @@ public final class CanCommand implements Callable<Integer> {
                                 StrictJson.within(
                                         path.toString(),
                                         () -> Policy.parseResource(UsersFile.read(path))));
-        Account account = new Account(region, accountId);
+        Account account =
+                new Account(
+                        Objects.requireNonNullElse(region, read.account().region()),
+                        Objects.requireNonNullElse(accountId, read.account().id()));
         if (action().equals(Actions.ASSUME_ROLE)) {
             return canAssume(users, user, account) ? 0 : 1;
         }

@@ -154,7 +154,8 @@ public final class UserCommand {
 
     @Command(
             name = "rotate",
-            description = "Add a second access key and print it. Both are valid until --finish.",
+            description =
+                    "Add a second access key and print it. Both are valid until --finish. For a leaked key, pass --replace.",
             mixinStandardHelpOptions = true)
     int rotate(
             @Mixin UsersOption source,
@@ -200,7 +201,7 @@ public final class UserCommand {
 
     @Command(
             name = "remove",
-            description = "Remove a user and its access keys.",
+            description = "Remove a user, its access keys and the join tokens that they created.",
             mixinStandardHelpOptions = true)
     int remove(@Mixin UsersOption source, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
@@ -282,7 +283,7 @@ public final class UserCommand {
             @Option(names = "--json", description = "Print JSON, one user per line.")
                     boolean isJson) {
         TextTable table = new TextTable(List.of("user", "access keys", "policies"));
-        Users users = source.read();
+        Users users = source.read().users();
         for (Role role : users.roles().all()) {
             warnOfPolicies("role " + role.name(), role.policies(), role.subjectKeys());
         }

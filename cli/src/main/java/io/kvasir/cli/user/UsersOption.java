@@ -1,6 +1,8 @@
 package io.kvasir.cli.user;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
 import io.kvasir.cli.option.Connection;
@@ -8,11 +10,16 @@ import io.kvasir.cli.terminal.Rollout;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ConditionFailedException;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.model.Plural;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.GetUsersResponse;
 import io.kvasir.proto.v1.PutUsersRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -37,14 +44,25 @@ final class UsersOption {
         return new InvalidArgumentException("there is no user '" + user + "'");
     }
 
+    /// @param account the routers' region and account; the defaults for a file
+    record Read(Users users, Account account) {}
+
     /// A cluster's users have placeholders for their secrets.
-    Users read() {
+    Read read() {
         if (file != null) {
-            return new UsersFileEditor(file).read();
+            return new Read(new UsersFileEditor(file).read(), Account.DEFAULT);
         }
         try (KvasirClient client = connection.open()) {
-            return Users.parse(client.admin().users().getDocument());
+            GetUsersResponse read = client.admin().users();
+            return new Read(Users.parse(read.getDocument()), account(read));
         }
+    }
+
+    /// A router of 0.5.0 reports neither region nor account.
+    private static Account account(GetUsersResponse read) {
+        return read.getRegion().isEmpty()
+                ? Account.DEFAULT
+                : new Account(read.getRegion(), read.getAccount());
     }
 
     Users editUser(Screen screen, String name, Consumer<ObjectNode> change) throws IOException {
@@ -67,8 +85,17 @@ final class UsersOption {
         if (file == null) {
             return editCluster(screen, connection, false, change);
         }
-        new UsersFileEditor(file).edit(change);
-        return read();
+        ObjectNode before = JsonNodeFactory.instance.objectNode();
+        ObjectNode after = JsonNodeFactory.instance.objectNode();
+        new UsersFileEditor(file)
+                .edit(root -> {
+                    before.setAll(root.deepCopy());
+                    change.accept(root);
+                    after.setAll(root);
+                });
+        RemainingAccess remaining = new RemainingAccess(before, after);
+        remaining.references(List.of()).forEach(screen::warn);
+        return remaining.after();
     }
 
     /// @param replaces whether the change does not depend on the present users
@@ -79,21 +106,42 @@ final class UsersOption {
                 GetUsersResponse read = client.admin().users();
                 ObjectNode root = UsersDocument.parse(read.getDocument());
                 change.accept(root);
-                Users result = Users.parse(root.toString());
+                var remaining = new RemainingAccess(UsersDocument.parse(read.getDocument()), root);
                 var request =
                         PutUsersRequest.newBuilder()
                                 .setVersion(read.getVersion())
                                 .setDocument(root.toString())
                                 .setDiscardCopies(replaces);
                 try {
-                    Rollout.print(
-                            screen, client.admin().putUsers(request.build()).getServersList());
-                    return result;
+                    report(screen, client, client.admin().putUsers(request.build()), remaining);
+                    return remaining.after();
                 } catch (ConditionFailedException conflict) {
                     if (attempt == ATTEMPTS_MAX) {
                         throw conflict;
                     }
                 }
+            }
+        }
+    }
+
+    /// Never fails, because the change has been committed.
+    private static void report(
+            Screen screen, KvasirClient client, ConfigChange change, RemainingAccess remaining) {
+        Rollout.print(screen, change.getServersList());
+        remaining.references(change.getNamedUsersList()).forEach(screen::warn);
+        if (change.getRevokedTokens() > 0) {
+            screen.err().println("revoked " + Plural.of(change.getRevokedTokens(), "join token"));
+        }
+        try {
+            if (remaining.concernsTokens()) {
+                remaining.tokens(client.admin().machines().list()).forEach(screen::warn);
+            }
+        } catch (KvasirException e) {
+            // Separate servers have no tokens, and reject the call with this code.
+            if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+                screen.warn(
+                        "cannot list the join tokens (%s); under `kvasir start`, those without a known creator stay valid: see `kvasir machine tokens`"
+                                .formatted(e.reason()));
             }
         }
     }

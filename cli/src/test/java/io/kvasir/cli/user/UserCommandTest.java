@@ -50,6 +50,30 @@ class UserCommandTest {
         return Users.parse(UsersFile.read(file())).authenticate(key.get(0), key.get(1)).isPresent();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "StringEquals, aws:username, sam, true",
+        "StringEqualsIgnoreCase, aws:username, SAM, true",
+        "ArnLike, aws:PrincipalArn, arn:aws:iam::*:user/sa*, true",
+        "ArnLike, aws:PrincipalArn, arn:aws:iam::*:user/*, false",
+        "StringEquals, aws:username, samuel, false"
+    })
+    void namesThePoliciesThatSingleOutAUser(
+            String operator, String key, String value, boolean named) throws IOException {
+        Files.writeString(
+                file(),
+                """
+                {"users": {}, "sessionKeys": ["0123456789abcdef0123456789abcdef"],
+                 "roles": {"ops": {"users": ["bob"], "policies": {"p": {"Statement": {"Effect": "Allow",
+                   "Action": "*", "Resource": "*", "Condition": {"%s": {"%s": "%s"}}}}}}}}
+                """
+                        .formatted(operator, key, value));
+
+        assertThat(List.of(run(0, "add sam"), run(0, "remove sam")))
+                .allMatch(text -> text.contains("policy p of role ops") == named);
+        assertThat(run(0, "add bob")).contains("bob is already named in role ops");
+    }
+
     @Test
     void rotatesAndRemovesKeys() {
         List<String> first = key("add ann --allow admin");

@@ -337,7 +337,7 @@ public final class ControlPlane implements AutoCloseable {
             closing.add(loop).start();
         }
         MachinesService service =
-                new MachinesService(loop::fleet, parts.gate(), core.commands, signer);
+                new MachinesService(loop::fleet, parts.gate(), core.commands, signer, parts.held());
         return List.of(service, service.enrollment());
     }
 

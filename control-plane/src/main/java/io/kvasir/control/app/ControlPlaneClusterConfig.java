@@ -57,7 +57,13 @@ final class ControlPlaneClusterConfig implements ConfigService.Holder {
         return applied;
     }
 
-    Users users() {
+    @Override
+    public AuditLog audit() {
+        return audit;
+    }
+
+    @Override
+    public Users users() {
         var _ = users.update(state.get().config().users());
         return users.current();
     }

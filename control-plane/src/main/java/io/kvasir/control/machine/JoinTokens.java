@@ -2,6 +2,7 @@ package io.kvasir.control.machine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.access.user.Users;
 import io.kvasir.control.state.Registry;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -10,12 +11,16 @@ import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.proto.v1.JoinTokenStatus;
+import io.kvasir.proto.v1.TokenCreator;
 import io.kvasir.runtime.tls.PinnedKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /// The creation, text form and check of join tokens. Errors never quote a token.
 public final class JoinTokens {
@@ -23,18 +28,27 @@ public final class JoinTokens {
     public static final String PREFIX = "kvasir1-";
     private static final int TOKENS_MAX = 100;
     private static final int CONTACTS_MAX = 3;
+    private static final int ID_BYTES = 4;
     private static final Duration VALIDITY_MAX = Duration.ofDays(7);
 
     private JoinTokens() {}
 
-    /// The registry with a new token, and without the expired ones.
-    public static Registry adding(Registry registry, byte[] secret, long seconds, Instant now) {
+    /// The registry with a new token, and without those that have ended.
+    ///
+    /// @param creator empty below the cluster level that stores it
+    public static Registry adding(
+            Registry registry,
+            Users users,
+            byte[] secret,
+            long seconds,
+            Optional<TokenCreator> creator,
+            Instant now) {
         if (seconds < 1 || seconds > VALIDITY_MAX.toSeconds()) {
             throw new InvalidArgumentException(
                     "the token's validity is %s s; it must be from 1 s to %d days"
                             .formatted(Long.toUnsignedString(seconds), VALIDITY_MAX.toDays()));
         }
-        List<StoredRegistry.Token> valid = valid(registry, now);
+        List<StoredRegistry.Token> valid = valid(TokenCreators.withoutEnded(registry, users), now);
         if (valid.size() >= TOKENS_MAX) {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -47,6 +61,11 @@ public final class JoinTokens {
                         .setHash(PinnedKeys.fingerprint(secret))
                         .setCreatedMs(now.toEpochMilli())
                         .setExpiresMs(now.plusSeconds(seconds).toEpochMilli());
+        creator.ifPresent(token::setCreator);
+        long sessionEnd = token.getCreator().getSessionExpiresMs();
+        if (sessionEnd > 0) {
+            token.setExpiresMs(Math.min(token.getExpiresMs(), sessionEnd));
+        }
         return registry.changed(next -> next.clearTokens().addAllTokens(valid).addTokens(token));
     }
 
@@ -60,10 +79,40 @@ public final class JoinTokens {
                 .toList();
     }
 
-    /// Compares hashes, so its timing reveals nothing about a secret.
-    public static void require(Registry registry, ByteString secret, Instant now) {
+    /// Lists the valid tokens whose creators still exist.
+    public static List<JoinTokenStatus> list(Registry registry, Users users, Instant now) {
+        return valid(TokenCreators.withoutEnded(registry, users), now).stream()
+                .map(each ->
+                        JoinTokenStatus.newBuilder()
+                                .setId(id(each))
+                                .setCreatedMs(each.getCreatedMs())
+                                .setExpiresMs(each.getExpiresMs())
+                                .setUser(each.getCreator().getUser())
+                                .setAccessKeyId(each.getCreator().getAccessKeyId())
+                                .setLocal(each.getCreator().getLocal())
+                                .build())
+                .toList();
+    }
+
+    public static String id(StoredRegistry.Token token) {
+        return HexFormat.of().formatHex(token.getHash().substring(0, ID_BYTES).toByteArray());
+    }
+
+    /// Finds a token, valid or not. It compares hashes, so its timing reveals nothing about a
+    /// secret.
+    public static Optional<StoredRegistry.Token> find(Registry registry, ByteString secret) {
         ByteString hash = PinnedKeys.fingerprint(secret.toByteArray());
-        if (valid(registry, now).stream().noneMatch(each -> each.getHash().equals(hash))) {
+        return registry.stored().getTokensList().stream()
+                .filter(each -> each.getHash().equals(hash))
+                .findFirst();
+    }
+
+    /// @throws RequestFailedException unless the token is valid, and its creator still exists
+    public static void require(Registry registry, ByteString secret, Users users, Instant now) {
+        if (find(registry, secret)
+                .filter(valid(registry, now)::contains)
+                .filter(token -> TokenCreators.exists(token.getCreator(), users))
+                .isEmpty()) {
             throw new RequestFailedException(
                     ErrorCode.UNAUTHENTICATED,
                     "the token is wrong, expired or revoked; create another with `kvasir machine token`");

@@ -3,12 +3,17 @@ package io.kvasir.control.service;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.access.audit.AuditLog;
+import io.kvasir.access.user.Users;
 import io.kvasir.control.health.CheckedServer;
 import io.kvasir.control.health.ConfigRollout;
 import io.kvasir.control.log.CommandLog;
+import io.kvasir.control.machine.JoinTokens;
+import io.kvasir.control.machine.TokenCreators;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.HeldConfig;
+import io.kvasir.control.state.Registry;
 import io.kvasir.control.state.Reply;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.ErrorCode;
@@ -57,6 +62,11 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
         void checkSettings(Map<String, String> values);
 
         void auditRestore(HeldConfig restored);
+
+        AuditLog audit();
+
+        /// The users of the current state.
+        Users users();
     }
 
     public ConfigService(
@@ -144,6 +154,7 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
         }
         Map<String, String> values = request.getSettings().getValuesMap();
         holder.orElseThrow().checkSettings(values);
+        Registry registry = request.hasUsers() ? deleteEndedTokens() : Registry.NONE;
         HeldConfig written =
                 ((Reply.OfConfig)
                                 Calls.run(
@@ -156,6 +167,7 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
                 key -> values.containsKey(key) || before.settings().containsValues(key);
         return ConfigChange.newBuilder()
                 .setVersion(version)
+                .setRevokedTokens(ended(registry))
                 .addAllServers(
                         await(() ->
                                 switch (request.getDocumentCase()) {
@@ -165,6 +177,29 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
                                             rollout().ofSettings(keys, version);
                                 }))
                 .build();
+    }
+
+    /// Makes sure that the next change of users revives no token; see [TokenCreators].
+    private Registry deleteEndedTokens() throws InterruptedException {
+        Registry before = state.get().registry();
+        if (before.stored().getTokensCount() == 0) {
+            return before;
+        }
+        Registry next = TokenCreators.withoutEnded(before, holder.orElseThrow().users());
+        if (!next.equals(before)) {
+            Calls.run(commands, gate, new Command.ReplaceRegistry(before.version(), next));
+        }
+        return next;
+    }
+
+    /// Counts the unexpired tokens whose creators the current users lack.
+    private int ended(Registry registry) {
+        return (int)
+                JoinTokens.valid(registry, Instant.now()).stream()
+                        .filter(each ->
+                                !TokenCreators.exists(
+                                        each.getCreator(), holder.orElseThrow().users()))
+                        .count();
     }
 
     /// Rejects a change while a running server has a newer copy of a document than the recovered

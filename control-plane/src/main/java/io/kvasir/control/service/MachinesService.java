@@ -3,18 +3,21 @@ package io.kvasir.control.service;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.access.user.Users;
 import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.JoinCallBacks;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.control.machine.ListedAdmissions;
+import io.kvasir.control.machine.SharedNames;
 import io.kvasir.control.machine.Signer;
+import io.kvasir.control.machine.TokenCreators;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Registry;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.AdmitRequest;
 import io.kvasir.proto.internal.v1.EnrollmentGrpc;
@@ -23,6 +26,7 @@ import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
 import io.kvasir.proto.internal.v1.RefreshRequest;
 import io.kvasir.proto.v1.AcceptJoinSecretRequest;
+import io.kvasir.proto.v1.ChangeSharedNamesRequest;
 import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.CreateJoinTokenResponse;
 import io.kvasir.proto.v1.ListMachinesRequest;
@@ -34,12 +38,14 @@ import io.kvasir.proto.v1.RotateAuthorityRequest;
 import io.kvasir.proto.v1.SetSharedNamesRequest;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,25 +53,31 @@ import org.slf4j.LoggerFactory;
 /// agents.
 public final class MachinesService extends MachinesGrpc.MachinesImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(MachinesService.class);
-    private static final int SHARED_NAMES_MAX = 16;
 
     private final Supplier<Fleet> fleet;
     private final LeaderGate gate;
     private final CommandLog commands;
     private final Optional<Signer> signer;
     private final JoinCallBacks callBacks = new JoinCallBacks();
+    private final Optional<? extends ConfigService.Holder> holder;
     private final SecureRandom random = new SecureRandom();
 
     /// The last version for which each machine needed no update.
     private final Map<String, Long> applied = new ConcurrentHashMap<>();
 
     /// @param signer empty in a separate control plane
+    /// @param holder present whenever `signer` is
     public MachinesService(
-            Supplier<Fleet> fleet, LeaderGate gate, CommandLog commands, Optional<Signer> signer) {
+            Supplier<Fleet> fleet,
+            LeaderGate gate,
+            CommandLog commands,
+            Optional<Signer> signer,
+            Optional<? extends ConfigService.Holder> holder) {
         this.fleet = fleet;
         this.gate = gate;
         this.commands = commands;
         this.signer = signer;
+        this.holder = holder;
     }
 
     @Override
@@ -86,17 +98,27 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         Calls.respond(
                 reply,
                 () -> {
-                    Fleet after =
-                            change(now ->
-                                    JoinTokens.adding(
-                                            now.registry(),
-                                            secret,
-                                            request.getValidSeconds(),
-                                            time(now)));
+                    Fleet after = change(now -> withToken(now, secret, request));
                     return CreateJoinTokenResponse.newBuilder()
                             .setToken(JoinTokens.text(after, secret))
                             .build();
                 });
+    }
+
+    private Registry withToken(Fleet now, byte[] secret, CreateJoinTokenRequest request) {
+        // The router may not have received the latest change of users yet.
+        if (!TokenCreators.exists(request.getCreator(), users())) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAUTHENTICATED, "the access key or session has been revoked");
+        }
+        return JoinTokens.adding(
+                now.registry(),
+                users(),
+                secret,
+                request.getValidSeconds(),
+                Optional.of(request.getCreator())
+                        .filter(_ -> now.snapshot().state().level().has(Level.TOKEN_CREATORS)),
+                time(now));
     }
 
     @Override
@@ -113,17 +135,40 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
 
     @Override
     public void setSharedNames(SetSharedNamesRequest request, StreamObserver<MachineList> reply) {
-        respond(reply, now -> withNames(now.registry(), request.getNamesList()));
+        List<String> names = request.getNamesList();
+        changeNames(reply, names, registry -> SharedNames.replacing(registry, names));
     }
 
-    private Registry withNames(Registry registry, List<String> names) {
-        if (names.size() > SHARED_NAMES_MAX) {
-            throw new InvalidArgumentException(
-                    names.size() + " names are given; the limit is " + SHARED_NAMES_MAX);
-        }
-        signer().requireHosts(names);
-        return registry.changed(
-                next -> next.getMembersBuilder().clearSharedNames().addAllSharedNames(names));
+    @Override
+    public void changeSharedNames(
+            ChangeSharedNamesRequest request, StreamObserver<MachineList> reply) {
+        List<String> add = request.getAddList();
+        changeNames(
+                reply,
+                add,
+                registry -> SharedNames.changing(registry, add, request.getRemoveList()));
+    }
+
+    private void changeNames(
+            StreamObserver<MachineList> reply, List<String> added, UnaryOperator<Registry> edit) {
+        Calls.respond(
+                reply,
+                () -> {
+                    SharedNames.requireFew(added);
+                    signer().requireHosts(added);
+                    List<String> before = new ArrayList<>();
+                    MachineList after =
+                            list(
+                                    change(now -> {
+                                        before.addAll(
+                                                now.registry().members().getSharedNamesList());
+                                        return edit.apply(now.registry());
+                                    }));
+                    return after.toBuilder()
+                            .addAllDroppedNames(
+                                    SharedNames.without(before, after.getSharedNamesList()))
+                            .build();
+                });
     }
 
     @Override
@@ -147,7 +192,7 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         return new EnrollmentGrpc.EnrollmentImplBase() {
             @Override
             public void admit(AdmitRequest request, StreamObserver<MemberUpdate> reply) {
-                Calls.respond(reply, () -> admitted(request));
+                Calls.respond(reply, () -> audited(request));
             }
 
             @Override
@@ -157,13 +202,31 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         };
     }
 
+    private MemberUpdate audited(AdmitRequest request) throws InterruptedException {
+        Registry registry = current().registry();
+        JoinAudit audit = new JoinAudit(holder.orElseThrow().audit(), registry, request);
+        try {
+            MemberUpdate update = admitted(request);
+            audit.admitted(
+                    Admissions.withKey(
+                                    update.getMembers(),
+                                    signer().keyOf(request.getSigningRequest()))
+                            .orElseThrow(),
+                    update.getMembers());
+            return update;
+        } catch (RuntimeException e) {
+            audit.failed(e);
+            throw e;
+        }
+    }
+
     private MemberUpdate admitted(AdmitRequest request) throws InterruptedException {
         String signingRequest = request.getSigningRequest();
         Fleet after =
                 change(now -> {
                     boolean isListed = ListedAdmissions.appliesTo(now.registry(), request);
                     if (!isListed) {
-                        JoinTokens.require(now.registry(), request.getSecret(), time(now));
+                        JoinTokens.require(now.registry(), request.getSecret(), users(), time(now));
                     }
                     signer().requireHosts(List.of(request.getAddress().getHost()));
                     ByteString key = signer().keyOf(signingRequest);
@@ -268,6 +331,10 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         return now;
     }
 
+    private Users users() {
+        return holder.orElseThrow().users();
+    }
+
     private Signer signer() {
         return signer.orElseThrow(() ->
                 new RequestFailedException(
@@ -283,7 +350,8 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
                         .addAllAuthorities(registry.members().getAuthoritiesList())
                         .addAllListedAddresses(registry.members().getListed().getAddressesList())
                         .setAcceptsSecret(!registry.members().getListed().getSecret().isEmpty())
-                        .setTokens(JoinTokens.valid(registry, bestTime(now)).size());
+                        .addAllJoinTokens(JoinTokens.list(registry, users(), bestTime(now)));
+        list.setTokens(list.getJoinTokensCount());
         for (Machine each : registry.machines()) {
             list.addMachines(
                     now.status(each)

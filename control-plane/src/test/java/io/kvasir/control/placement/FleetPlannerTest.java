@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.access.user.Users;
+import io.kvasir.access.user.UsersDocument;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.control.machine.FleetPlanner;
 import io.kvasir.control.machine.FleetPlanner.Step;
@@ -27,6 +29,7 @@ import io.kvasir.replication.ReplicaStatus.Role;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of growth, replacement and removal, with machines that follow each step at once.
 class FleetPlannerTest {
+    private static final Users NO_USERS = Users.parse(UsersDocument.EMPTY);
     private final SmallCluster cluster = new SmallCluster();
     private final List<String> voters = new ArrayList<>(List.of("n0"));
     private final List<String> unresponsive = new ArrayList<>();
@@ -121,7 +125,9 @@ class FleetPlannerTest {
     @Test
     void aDeadMachineLosesItsKeyAtOnceAndIsRepairedAfterAJoin() {
         grow(2);
-        store(JoinTokens.adding(registry(), new byte[24], 60, Instant.EPOCH));
+        store(
+                JoinTokens.adding(
+                        registry(), NO_USERS, new byte[24], 60, Optional.empty(), Instant.EPOCH));
         kill(0);
         store(fleet().removing("n0", false));
         assertThat(machine(0).getState()).isEqualTo(State.REMOVED);
@@ -208,7 +214,8 @@ class FleetPlannerTest {
     @Test
     void aTokenIsValidOnlyInItsPeriod() {
         Instant made = Instant.parse("2030-01-01T00:00:00Z");
-        Registry registry = JoinTokens.adding(registry(), new byte[24], 60, made);
+        Registry registry =
+                JoinTokens.adding(registry(), NO_USERS, new byte[24], 60, Optional.empty(), made);
         assertThat(JoinTokens.valid(registry, made.plusSeconds(59))).hasSize(1);
         assertThat(JoinTokens.valid(registry, made.plusSeconds(60))).isEmpty();
         assertThat(JoinTokens.valid(registry, made.minusSeconds(3600))).isEmpty();

@@ -1,9 +1,11 @@
 package io.kvasir.router.access;
 
+import com.google.protobuf.ByteString;
 import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.PinnedKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -44,6 +46,18 @@ public final class Principals {
             return users.get().sessions().secret(accessKeyId).orElse(null);
         }
         return secret != null ? secret : users.get().secrets().get(accessKeyId);
+    }
+
+    boolean isLocal(String accessKeyId) {
+        return unrestricted.containsKey(accessKeyId);
+    }
+
+    /// Returns the SHA-256 of a user's secret, or nothing if no user has the key.
+    ByteString secretHash(String accessKeyId) {
+        @Nullable String secret = users.get().secrets().get(accessKeyId);
+        return secret == null
+                ? ByteString.EMPTY
+                : PinnedKeys.fingerprint(secret.getBytes(StandardCharsets.UTF_8));
     }
 
     Users users() {

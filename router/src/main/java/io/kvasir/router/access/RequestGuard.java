@@ -20,6 +20,8 @@ import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.BulkOwner;
+import io.kvasir.proto.v1.TokenCreator;
+import io.kvasir.proto.v1.UserInPolicies;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.Guard;
@@ -138,6 +140,29 @@ public final class RequestGuard implements Guard {
                 .setSecure(origin.peer().isSecure())
                 .setReturnedCapacity(returnedCapacity)
                 .build();
+    }
+
+    /// The caller in the form from which the control plane decides whether it still exists.
+    public TokenCreator tokenCreator() {
+        var creator =
+                TokenCreator.newBuilder()
+                        .setUser(user.map(User::name).orElse(""))
+                        .setAccessKeyId(accessKeyId);
+        if (session.isPresent()) {
+            creator.setSessionClaims(session.get().claims())
+                    .setSessionExpiresMs(session.get().expiry().toEpochMilli());
+        } else {
+            control.principals()
+                    .ifPresent(known ->
+                            creator.setLocal(known.isLocal(accessKeyId))
+                                    .setSecretHash(known.secretHash(accessKeyId)));
+        }
+        return creator.build();
+    }
+
+    /// Finds these users in the resource policies of all tables and streams.
+    public List<UserInPolicies> inResourcePolicies(Set<String> users) {
+        return PolicyReferences.find(control, users);
     }
 
     /// The checks for requests that copy whole tables.

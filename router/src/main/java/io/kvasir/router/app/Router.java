@@ -336,7 +336,8 @@ public final class Router implements AutoCloseable {
                                 core,
                                 shared.jobs.features().regions().tables(),
                                 dispatcher,
-                                tableWarnings(shared, core)),
+                                tableWarnings(shared, core),
+                                config.dynamodb().arn()),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
                         new MaintenanceProxy(
@@ -577,6 +578,14 @@ public final class Router implements AutoCloseable {
                 .map(copy -> copy.getUsers().getText())
                 .filter(text -> !text.isEmpty())
                 .map(Users::parse);
+    }
+
+    /// Reads the shared settings in that copy.
+    public static Map<String, String> storedSettings(Path mapCache) throws IOException {
+        return RouterClusterConfig.file(mapCache)
+                .read()
+                .map(copy -> copy.getSettings().getValuesMap())
+                .orElse(Map.of());
     }
 
     /// Whether a Basic authorization header has a valid access key.

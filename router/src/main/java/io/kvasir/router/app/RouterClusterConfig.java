@@ -178,9 +178,8 @@ final class RouterClusterConfig {
         DocumentState state = users.update(held.getUsers());
         if (state.getVersion() != warnedVersion) {
             warnedVersion = state.getVersion();
-            DynamoDbConfig arns = config().dynamodb();
             users.current()
-                    .warnings(new Account(arns.region(), arns.account()))
+                    .warnings(account())
                     .forEach(warning -> LOG.warn("The cluster's {}", warning));
         }
         // A newer version may be in force already, but only this one is stored.
@@ -188,6 +187,10 @@ final class RouterClusterConfig {
                 .setVersion(held.getUsers().getVersion())
                 .setProblem(problem(state))
                 .build();
+    }
+
+    private Account account() {
+        return new Account(config().dynamodb().region(), config().dynamodb().account());
     }
 
     private String problem(DocumentState state) {
@@ -210,6 +213,7 @@ final class RouterClusterConfig {
         return new ConfigEditor(
                 core.controlPlane(),
                 follower::current,
+                account(),
                 localKeys,
                 privateFiles,
                 change -> {

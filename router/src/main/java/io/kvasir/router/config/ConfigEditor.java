@@ -26,6 +26,7 @@ import io.kvasir.proto.v1.GetUsersResponse;
 import io.kvasir.proto.v1.ListSettingsRequest;
 import io.kvasir.proto.v1.ListSettingsResponse;
 import io.kvasir.proto.v1.PutUsersRequest;
+import io.kvasir.proto.v1.UserInPolicies;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.control.ControlPlaneClient;
 import io.kvasir.runtime.config.ClusterSetting;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
 public record ConfigEditor(
         ControlPlaneClient controlPlane,
         Supplier<ClusterConfig> copy,
+        Account account,
         Set<String> localKeys,
         PrivateFiles privateFiles,
         Consumer<ChangeSettingsRequest> settingsCheck) {
@@ -62,12 +64,18 @@ public record ConfigEditor(
         return GetUsersResponse.newBuilder()
                 .setVersion(stored.getVersion())
                 .setDocument(new UsersDocument(stored).redacted())
+                .setRegion(account.region())
+                .setAccount(account.id())
                 .build();
     }
 
     /// @param audit receives the difference, before it is committed
+    /// @param references searches for the names of the added and removed users, afterwards
     public ConfigChange putUsers(
-            PutUsersRequest request, Deadline deadline, Consumer<Map<String, ?>> audit) {
+            PutUsersRequest request,
+            Deadline deadline,
+            Consumer<Map<String, ?>> audit,
+            Function<Set<String>, List<UserInPolicies>> references) {
         ConfigDocument stored = read(ClusterConfig::getUsers, deadline);
         if (stored.getVersion() != request.getVersion()) {
             throw new RequestFailedException(
@@ -80,11 +88,14 @@ public record ConfigEditor(
         // With placeholders it is an edit of the stored version, which may be outdated.
         boolean discards =
                 request.getDiscardCopies() && !UsersDocument.hasPlaceholders(request.getDocument());
-        return change(
-                ChangeConfigRequest.newBuilder()
-                        .setUsers(stored.toBuilder().setText(text))
-                        .setDiscardCopies(discards),
-                deadline);
+        ConfigChange change =
+                change(
+                        ChangeConfigRequest.newBuilder()
+                                .setUsers(stored.toBuilder().setText(text))
+                                .setDiscardCopies(discards),
+                        deadline);
+        Set<String> names = UsersDocument.addedOrRemoved(stored.getText(), text);
+        return change.toBuilder().addAllNamedUsers(references.apply(names)).build();
     }
 
     void check(String before, String after) {
@@ -138,9 +149,9 @@ public record ConfigEditor(
         }
     }
 
-    private static boolean hasAdministrator(Users users) {
+    private boolean hasAdministrator(Users users) {
         AccessRequest request =
-                AccessRequest.builder(Account.DEFAULT, "kvasir:PutUsers", "*", Instant.now())
+                AccessRequest.builder(account, "kvasir:PutUsers", "*", Instant.now())
                         .with(ConditionKey.SECURE_TRANSPORT, "true")
                         .unknown(ConditionKey.SOURCE_IP, ConditionKey.REQUESTED_REGION)
                         .build();
@@ -162,7 +173,8 @@ public record ConfigEditor(
                     putUsers(
                             PutUsersRequest.newBuilder().setDocument(file.toString()).build(),
                             deadline,
-                            _ -> {});
+                            _ -> {},
+                            _ -> List.of());
         } catch (RequestFailedException e) {
             if (e.code() != ErrorCode.CONDITION_FAILED) {
                 throw e;

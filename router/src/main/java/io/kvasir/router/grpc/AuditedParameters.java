@@ -21,6 +21,7 @@ final class AuditedParameters {
                     "kvasir.v1.LinkRegionRequest.token",
                     "kvasir.v1.PutUsersRequest.document",
                     "kvasir.v1.ChangeSettingsRequest.set",
+                    "kvasir.v1.CreateJoinTokenRequest.creator",
                     "kvasir.v1.ChangeBackupSetupRequest.setup");
 
     private AuditedParameters() {}

@@ -4,7 +4,9 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ConfigurationGrpc;
+import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
@@ -25,10 +27,7 @@ public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher
                 .blocking(
                         ConfigurationGrpc.getGetUsersMethod(),
                         (_, caller) -> enabled().users(caller.deadline()))
-                .blocking(
-                        ConfigurationGrpc.getPutUsersMethod(),
-                        (request, caller) ->
-                                enabled().putUsers(request, caller.deadline(), audit(caller)))
+                .blocking(ConfigurationGrpc.getPutUsersMethod(), this::putUsers)
                 .blocking(
                         ConfigurationGrpc.getListSettingsMethod(),
                         (_, caller) -> enabled().settings(caller.deadline()))
@@ -37,6 +36,15 @@ public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher
                         (request, caller) ->
                                 enabled().changeSettings(request, caller.deadline(), audit(caller)))
                 .build();
+    }
+
+    private ConfigChange putUsers(PutUsersRequest request, Caller caller) {
+        return enabled()
+                .putUsers(
+                        request,
+                        caller.deadline(),
+                        audit(caller),
+                        ((RequestGuard) caller.guard())::inResourcePolicies);
     }
 
     private ConfigEditor enabled() {

@@ -2,19 +2,44 @@ package io.kvasir.router.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.MachinesGrpc;
+import io.kvasir.proto.v1.TokenCreator;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 
-/// The kvasir.v1.Machines service, which forwards all calls to the control plane's leader.
+/// The kvasir.v1.Machines service, which forwards all calls to the control plane's leader. It adds
+/// the caller to a request for a join token.
 public record MachinesProxy(RoutingCore core, CallDispatcher dispatcher)
         implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         ServiceMethods methods =
                 new ServiceMethods(MachinesGrpc.getServiceDescriptor(), dispatcher);
-        MachinesGrpc.getServiceDescriptor()
-                .getMethods()
+        var create = MachinesGrpc.getCreateJoinTokenMethod();
+        MachinesGrpc.getServiceDescriptor().getMethods().stream()
+                .filter(each -> !each.equals(create))
                 .forEach(each -> methods.forwarded(each, core));
-        return methods.build();
+        return methods.async(
+                        create,
+                        (request, caller) ->
+                                core.controlPlane()
+                                        .call(
+                                                create,
+                                                withCreator(request, caller),
+                                                true,
+                                                caller.deadline()))
+                .build();
+    }
+
+    private static CreateJoinTokenRequest withCreator(
+            CreateJoinTokenRequest request, Caller caller) {
+        return request.toBuilder()
+                .setCreator(
+                        caller.guard() instanceof RequestGuard guard
+                                ? guard.tokenCreator()
+                                : TokenCreator.getDefaultInstance())
+                .build();
     }
 }

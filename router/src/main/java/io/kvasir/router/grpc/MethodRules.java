@@ -368,7 +368,6 @@ final class MethodRules {
                         ClusterGrpc.getTransferLeaderMethod(),
                         ClusterGrpc.getChangeNodeMethod(),
                         MachinesGrpc.getRemoveMachineMethod(),
-                        MachinesGrpc.getCreateJoinTokenMethod(),
                         MachinesGrpc.getRevokeJoinTokensMethod(),
                         MachinesGrpc.getSetSharedNamesMethod(),
                         MachinesGrpc.getRotateAuthorityMethod(),
@@ -391,6 +390,13 @@ final class MethodRules {
         once(
                 MachinesGrpc.getAcceptJoinSecretMethod(),
                 _ -> Permission.kvasir("CreateJoinToken", Resource.ACCOUNT));
+        once(
+                MachinesGrpc.getChangeSharedNamesMethod(),
+                _ -> Permission.kvasir("SetSharedNames", Resource.ACCOUNT));
+        add(
+                MachinesGrpc.getCreateJoinTokenMethod(),
+                Check.ONCE_AND_ITEMS,
+                _ -> List.of(Permission.kvasir("CreateJoinToken", Resource.ACCOUNT)));
         for (MethodDescriptor<?, ?> method : methods) {
             String action = Objects.requireNonNull(method.getBareMethodName());
             once(method, _ -> Permission.kvasir(action, Resource.ACCOUNT));

@@ -30,6 +30,7 @@ import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.ResourcePolicyCheck;
 import io.kvasir.router.access.TableWarnings;
+import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
@@ -44,16 +45,19 @@ public final class TablesProxy implements BindableService {
     private final GlobalTables global;
     private final CallDispatcher dispatcher;
     private final TableWarnings warnings;
+    private final TableArn arns;
 
     public TablesProxy(
             RoutingCore core,
             GlobalTables global,
             CallDispatcher dispatcher,
-            TableWarnings warnings) {
+            TableWarnings warnings,
+            TableArn arns) {
         this.core = core;
         this.global = global;
         this.dispatcher = dispatcher;
         this.warnings = warnings;
+        this.arns = arns;
     }
 
     @Override
@@ -147,6 +151,8 @@ public final class TablesProxy implements BindableService {
     private TableResponse withWarnings(TableResponse response) {
         return response.toBuilder()
                 .addAllWarnings(warnings.of(ClusterCodec.fromWire(response.getTable())))
+                .setRegion(arns.region())
+                .setAccount(arns.account())
                 .build();
     }
 }

@@ -177,6 +177,7 @@ class SecuredRouterTest {
             AcceptJoinSecret | kvasir:CreateJoinToken | |
             RevokeJoinTokens | kvasir:RevokeJoinTokens | |
             SetSharedNames | kvasir:SetSharedNames | |
+            ChangeSharedNames | kvasir:SetSharedNames | |
             RotateAuthority | kvasir:RotateAuthority | |
             ListRegions | kvasir:DescribeCluster | |
             CreateRegionToken | kvasir:CreateRegionToken | |

@@ -2,6 +2,7 @@ package io.kvasir.router.config;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.UsersDocument;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ class ConfigEditorTest {
         new ConfigEditor(
                         null,
                         null,
+                        Account.DEFAULT,
                         Set.of(localKeys),
                         new PrivateFiles(List.of(Path.of("data"))),
                         null)

@@ -11,15 +11,20 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One operator applied to one condition key.
 final class Condition {
+    /// The start of the last part of a user's ARN.
+    static final String USER = "user/";
+
     private static final String FOR_ALL = "ForAllValues:";
     private static final Pattern OPERATOR =
             Pattern.compile(
@@ -87,6 +92,23 @@ final class Condition {
                         || name.key() == ConditionKey.PRINCIPAL_ACCOUNT
                 ? values
                 : List.of();
+    }
+
+    /// Returns those of the users whose name or ARN a value matches, ignoring case. A pattern for
+    /// everybody, such as `user/*`, singles out nobody.
+    Stream<String> usersAmong(Set<String> names) {
+        if (name.key() != ConditionKey.USERNAME && name.key() != ConditionKey.PRINCIPAL_ARN) {
+            return Stream.empty();
+        }
+        String prefix = name.key() == ConditionKey.USERNAME ? "" : USER;
+        return values.stream()
+                .map(value -> value.substring(value.lastIndexOf(':') + 1))
+                .map(value -> Glob.of(value.toLowerCase(Locale.ROOT)))
+                .filter(pattern -> !pattern.matches(prefix))
+                .flatMap(pattern ->
+                        names.stream()
+                                .filter(user ->
+                                        pattern.matches(prefix + user.toLowerCase(Locale.ROOT))));
     }
 
     private static boolean fits(String test, ConditionKey.Type type) {

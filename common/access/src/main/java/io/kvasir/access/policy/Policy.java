@@ -3,6 +3,9 @@ package io.kvasir.access.policy;
 import io.kvasir.access.syntax.StrictJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -66,6 +69,21 @@ public final class Policy {
                 .map(text -> label + ": " + text)
                 .distinct()
                 .toList();
+    }
+
+    /// Returns those of the users that a principal or a condition singles out by name.
+    public SortedSet<String> usersAmong(Set<String> names) {
+        SortedSet<String> found = new TreeSet<>();
+        for (Statement statement : statements) {
+            statement.principals().orElse(List.of()).stream()
+                    .map(arn -> arn.substring(arn.lastIndexOf(':') + 1))
+                    .filter(resource -> resource.startsWith(Condition.USER))
+                    .map(resource -> resource.substring(Condition.USER.length()))
+                    .filter(names::contains)
+                    .forEach(found::add);
+            statement.conditions().forEach(each -> each.usersAmong(names).forEach(found::add));
+        }
+        return found;
     }
 
     boolean allows(String action, Context context) {

@@ -3,6 +3,8 @@ package io.kvasir.access.user;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ConfigDocument;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 
 /// One version of the users that a cluster holds, which callers edit without seeing its secrets.
@@ -143,6 +146,15 @@ public final class UsersDocument {
             }
         });
         return parts;
+    }
+
+    /// Returns the names of the users that only one of two users files has.
+    public static Set<String> addedOrRemoved(String before, String after) {
+        return new TreeSet<>(Sets.symmetricDifference(names(before), names(after)));
+    }
+
+    private static Set<String> names(String file) {
+        return ImmutableSet.copyOf(parse(file).path("users").fieldNames());
     }
 
     /// Adds the content of one valid users file to another.

@@ -103,6 +103,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The cluster holds a backup schedule, and routers run its jobs.
     public static final Level BACKUP_SCHEDULES = MOVING_MACHINES;
 
+    /// A join token has a creator, and ends with it.
+    public static final Level TOKEN_CREATORS = MOVING_MACHINES;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = MOVING_MACHINES;
 
