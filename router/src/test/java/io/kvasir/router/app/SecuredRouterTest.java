@@ -188,6 +188,8 @@ class SecuredRouterTest {
             PutUsers | kvasir:PutUsers | |
             ListSettings | kvasir:ListSettings | |
             ChangeSettings | kvasir:ChangeSettings | |
+            DescribeBackupSetup | kvasir:DescribeBackupSetup | |
+            ChangeBackupSetup | kvasir:ChangeBackupSetup | |
             RaiseReplicationFactor | kvasir:RaiseReplicationFactor | |
             FinalizeUpgrade | kvasir:FinalizeUpgrade | |
             ChangeControlPlane | kvasir:ChangeControlPlane | |
