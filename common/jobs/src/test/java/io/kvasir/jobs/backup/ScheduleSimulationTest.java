@@ -1,6 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.kvasir.archive.format.ArchiveVerifier;
 import io.kvasir.archive.format.BackupCatalog;
@@ -46,7 +47,7 @@ class ScheduleSimulationTest {
     private final Set<String> foreign = new TreeSet<>();
     private final Map<String, List<Long>> goodMs = new HashMap<>();
 
-    /// The times of the events that may each cause one more run.
+    /// The times at which a clock or the schedule changed.
     private final List<Long> disturbedMs = new ArrayList<>();
 
     private ScheduledCluster cluster;
@@ -66,7 +67,9 @@ class ScheduleSimulationTest {
     @ParameterizedTest(name = "-Dkvasir.schedule.seed={0}")
     @MethodSource("freshSeeds")
     void keepsItsPromisesWithFreshSeeds(long seed) {
-        keepsItsPromises(seed);
+        assertThatCode(() -> keepsItsPromises(seed))
+                .as("-Dkvasir.schedule.seed=%d", seed)
+                .doesNotThrowAnyException();
     }
 
     @ParameterizedTest(name = "-Dkvasir.schedule.seed={0}")
@@ -89,7 +92,8 @@ class ScheduleSimulationTest {
         }
         checkRecovered();
         cluster.faultRate = 0;
-        cluster.run(Duration.ofDays(2));
+        cluster.schedule = Schedule.parse("daily=1");
+        disturb(Duration.ofDays(3));
         checkArchive();
         assertThat(expired).as("expired backups").isGreaterThan(50);
         assertThat(cluster.faults).as("crashes and freezes").isGreaterThan(500);
@@ -144,10 +148,8 @@ class ScheduleSimulationTest {
         ScheduledCluster.Router router = cluster.routers.get(random.nextInt(3));
         router.offsetMs = random.nextLong(-400 * DAY_MS, 400 * DAY_MS);
         router.hasClusterTime = random.nextBoolean();
-        if (router.hasClusterTime) {
-            disturbedMs.add(cluster.nowMs);
-        }
-        cluster.run(Duration.ofSeconds(30));
+        disturb(Duration.ofSeconds(30));
+        disturbedMs.add(cluster.nowMs);
         router.offsetMs = 0;
         router.hasClusterTime = true;
     }
@@ -212,17 +214,18 @@ class ScheduleSimulationTest {
         }
     }
 
-    /// A late run can be followed closely by a regular one, but not by two.
+    /// A late run can be followed closely by a regular one, but not by two. A disturbance starts
+    /// the count again, because it can move the time of day of regular runs. One backup that was
+    /// planned before it may still start.
     private void checkRunsOnce(String tableId, long timeMs) {
         List<Long> times = goodMs.computeIfAbsent(tableId, _ -> new ArrayList<>());
         times.add(timeMs);
-        assertThat(times.stream().filter(each -> each > timeMs - 20 * HOUR_MS).count())
-                .as("backups of %s in 20 hours", tableId)
-                .isLessThanOrEqualTo(
-                        2
-                                + disturbedMs.stream()
-                                        .filter(each -> each > timeMs - 21 * HOUR_MS)
-                                        .count());
+        long windowMs = timeMs - 20 * HOUR_MS;
+        long fromMs =
+                disturbedMs.stream().filter(each -> each <= timeMs).reduce(windowMs, Math::max);
+        assertThat(times.stream().filter(each -> each >= fromMs && each <= timeMs).count())
+                .as("backups of %s since %d", tableId, fromMs)
+                .isLessThanOrEqualTo(fromMs == windowMs ? 2 : 3);
     }
 
     private void checkExpiry(BackupHistory before, BackupHistory after, String id) {
@@ -269,6 +272,6 @@ class ScheduleSimulationTest {
         expected.addAll(kept);
         assertThat(stored).map(Backup::getId).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(stored).map(backup -> backup.getTable().getId()).containsAll(goodMs.keySet());
-        assertThat(stored.size() - foreign.size()).isLessThan(20 * goodMs.size());
+        assertThat(cluster.backups("Users")).as("the backups of daily=1").hasSizeBetween(1, 2);
     }
 }
