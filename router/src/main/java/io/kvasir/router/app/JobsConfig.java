@@ -3,6 +3,7 @@ package io.kvasir.router.app;
 import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.router.region.RegionCards;
+import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public record JobsConfig(
                     "region-address is '" + address + "'; it must be HOST:PORT");
         }
         return new JobsConfig(
-                settings.list("archives", List.of()),
+                settings.list(ClusterSetting.ARCHIVES.key(), List.of()),
                 schedule(settings),
                 regions.isEmpty() ? Optional.empty() : Optional.of(Path.of(regions)),
                 Optional.of(address).filter(given -> !given.isEmpty()));
@@ -43,7 +44,7 @@ public record JobsConfig(
 
     private static Optional<Schedule> schedule(Settings settings) {
         try {
-            return Schedule.parse(settings.text("backup-schedule", Schedule.OFF));
+            return Schedule.parse(ClusterSetting.BACKUP_SCHEDULE.text(settings, Schedule.OFF));
         } catch (InvalidArgumentException e) {
             throw new SettingsException(String.valueOf(e.getMessage()));
         }

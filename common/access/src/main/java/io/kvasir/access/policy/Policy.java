@@ -4,7 +4,6 @@ import io.kvasir.access.syntax.StrictJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -72,8 +71,8 @@ public final class Policy {
     }
 
     /// Returns those of the users that a principal or a condition singles out by name.
-    public SortedSet<String> usersAmong(Set<String> names) {
-        SortedSet<String> found = new TreeSet<>();
+    public Set<String> usersAmong(Set<String> names) {
+        Set<String> found = new TreeSet<>();
         for (Statement statement : statements) {
             statement.principals().orElse(List.of()).stream()
                     .map(arn -> arn.substring(arn.lastIndexOf(':') + 1))
