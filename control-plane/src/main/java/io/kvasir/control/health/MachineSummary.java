@@ -60,6 +60,10 @@ final class MachineSummary {
     private static final Set<String> EFFECTS =
             Set.of("under-replicated", "leader-unreported", "too-few-control-planes");
 
+    private static final Set<String> SHORTAGE =
+            Set.of("under-replicated", "too-few-control-planes");
+    private static final String REPLACE = HealthAdvice.JOIN + ", and stop no other";
+
     /// A machine with its findings, and the text of each.
     private record Affected(Machine machine, EnumMap<Finding, String> findings) {
         Finding worst() {
@@ -140,11 +144,37 @@ final class MachineSummary {
             }
             summary.add(whole.build());
         }
+        shortage(uncovered, replicationFactor).ifPresent(summary::add);
         uncovered.forEach(each -> summary.add(each.build()));
         return result.setSummary(
                         HealthSummary.newBuilder()
                                 .addAllProblems(HealthReports.of(summary).getProblemsList()))
                 .build();
+    }
+
+    /// Covers the entries that are due to too few members, as after a recovery.
+    private Optional<HealthProblem> shortage(
+            List<HealthProblem.Builder> uncovered, int replicationFactor) {
+        long members =
+                snapshot.state().registry().machines().stream()
+                        .filter(each -> each.getState() == State.ACTIVE)
+                        .count();
+        List<HealthProblem.Builder> effects =
+                uncovered.stream().filter(each -> SHORTAGE.contains(each.getCode())).toList();
+        if (members >= replicationFactor || effects.isEmpty()) {
+            return Optional.empty();
+        }
+        uncovered.removeIf(each -> SHORTAGE.contains(each.getCode()));
+        effects.forEach(each -> each.setNextStep(REPLACE));
+        String reason =
+                "the cluster has only %d of the %d machines that it needs; meanwhile: %s"
+                        .formatted(
+                                members,
+                                replicationFactor,
+                                effects.stream()
+                                        .map(HealthProblem.Builder::getReason)
+                                        .collect(Collectors.joining("; ")));
+        return Optional.of(HealthReports.degraded(effects.getFirst().getCode(), reason, REPLACE));
     }
 
     private List<Affected> byUrgency(boolean lacksLeaders) {
@@ -183,7 +213,7 @@ final class MachineSummary {
                     name + "was removed, and its replicas are not rebuilt yet",
                     hasSpare(replicationFactor)
                             ? "stop no machine until the repair ends; `kvasir operations` shows its progress"
-                            : HealthAdvice.JOIN + ", and stop no other");
+                            : REPLACE);
         }
         String reason =
                 affected.findings().entrySet().stream()

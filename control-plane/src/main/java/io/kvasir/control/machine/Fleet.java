@@ -228,7 +228,7 @@ public record Fleet(
                             "too-few-control-planes",
                             "only " + present + " of " + wanted + " control planes vote",
                             available().size() < wanted
-                                    ? "start the machines that are down, or " + HealthAdvice.JOIN
+                                    ? HealthAdvice.JOIN
                                     : "wait a few seconds, then check that the machines reach each other's ports"));
         }
         if (factor() == 1) {

@@ -14,6 +14,7 @@ import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Registry;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.HealthAdvice;
+import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.HealthReport.Verdict;
@@ -94,6 +95,22 @@ class MachineSummaryTest {
 
         join(1);
         assertThat(only(report()).getNextStep()).contains("`kvasir operations`");
+    }
+
+    @Test
+    void theSurvivorOfARecoveryNeedsNewMachinesAndNotTheLostOnes() {
+        cluster.assign(0);
+        for (int lost = 1; lost <= 2; lost++) {
+            Machine machine = registry().machines().get(lost);
+            store(registry().with(machine.toBuilder().setState(State.REMOVED)));
+            cluster.submit(new Command.RemoveNode(cluster.node(lost)));
+            voters.remove(machine.getId());
+        }
+
+        assertThat(only(report()).getReason()).contains("only 1 of the 3 machines");
+        assertThat(report().getProblemsList())
+                .hasSize(2)
+                .allMatch(each -> each.getNextStep().startsWith(HealthAdvice.JOIN));
     }
 
     @Test
