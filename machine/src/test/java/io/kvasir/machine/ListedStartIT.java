@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// servers only if the test says so.
 @Timeout(400)
 class ListedStartIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final JoinSecret SECRET = JoinSecrets.create();
 
     private final LoopbackPorts ports = new LoopbackPorts(new SecureRandom());

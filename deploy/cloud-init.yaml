@@ -1,0 +1,34 @@
+#cloud-config
+# The same user data for all machines of a cluster, on Debian or Ubuntu. Replace:
+#
+#   SECRET       with the output of `kvasir machine secret`
+#   10.0.0.N     with the machines' addresses or DNS names
+#   /dev/sdb     with the data disk
+#   PACKAGE_URL  with the location of kvasir_VERSION_amd64.deb
+#
+# The secret gives access to all data, and on most clouds every process of a machine can read its user data. If others run programs
+# there, write that line from your secret store instead. See docs/MACHINES.md#one-configuration-for-all-machines.
+fs_setup:
+  - {device: /dev/sdb, partition: none, filesystem: ext4, label: kvasir, overwrite: false}
+mounts:
+  - [LABEL=kvasir, /var/lib/kvasir, ext4, "defaults,nofail", "0", "2"]
+
+write_files:
+  - path: /etc/kvasir/start.env
+    permissions: "0600"
+    content: |
+      KVASIR_JOIN_SECRET=SECRET
+      KVASIR_MACHINES=10.0.0.1,10.0.0.2,10.0.0.3
+  # Without its disk, the machine would look wiped, and replace itself.
+  - path: /etc/systemd/system/kvasir.service.d/disk.conf
+    content: |
+      [Unit]
+      RequiresMountsFor=/var/lib/kvasir
+      AssertPathIsMountPoint=/var/lib/kvasir
+
+packages: [curl]
+runcmd:
+  - [curl, -fsSL, --retry, "5", -o, /tmp/kvasir.deb, PACKAGE_URL]
+  - [apt-get, install, -y, /tmp/kvasir.deb]
+  # Without --no-block, this would wait for the other machines.
+  - [systemctl, enable, --now, --no-block, kvasir]
