@@ -58,10 +58,10 @@ record ProbeRound(List<Result> results) {
                 RoutingCore.channel(
                                 address,
                                 TlsChannelCredentials.newBuilder()
-                                        .keyManager(new SecretKeyManager(secret))
+                                        .keyManager(new ProbeKeys(secret))
                                         .trustManager(expected)
                                         .build())
-                        .overrideAuthority(SecretKeyManager.SERVER_NAME)
+                        .overrideAuthority(ProbeKeys.SERVER_NAME)
                         .build();
         try {
             return new Result(

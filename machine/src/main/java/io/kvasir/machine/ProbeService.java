@@ -51,7 +51,7 @@ final class ProbeService
 
     /// The key manager for the agent port of a member.
     X509ExtendedKeyManager keyManager(TlsMaterial own) {
-        return new SecretKeyManager(() -> offer.map(Offer::secret), Optional.of(own.keyManager()));
+        return new ProbeKeys(() -> offer.map(Offer::secret), Optional.of(own.keyManager()));
     }
 
     @Override

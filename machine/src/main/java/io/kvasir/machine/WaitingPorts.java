@@ -43,7 +43,7 @@ final class WaitingPorts {
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(settings.bind(), settings.port(Port.AGENT)),
                                 TlsServerCredentials.newBuilder()
-                                        .keyManager(new SecretKeyManager(secret))
+                                        .keyManager(new ProbeKeys(secret))
                                         .trustManager(trusted)
                                         .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                                         .build())
@@ -59,7 +59,7 @@ final class WaitingPorts {
     /// key.
     static AdminServer http(MachineSettings settings) throws IOException {
         SslContext context =
-                SslContextBuilder.forServer(new SecretKeyManager(JoinSecrets.create())).build();
+                SslContextBuilder.forServer(new ProbeKeys(JoinSecrets.create())).build();
         PortTls tls =
                 new PortTls() {
                     @Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A key manager that shows the join secret's key. That of a member shows the machine's own key
 /// instead, unless the client asks for [#SERVER_NAME].
-final class SecretKeyManager extends X509ExtendedKeyManager {
+final class ProbeKeys extends X509ExtendedKeyManager {
     /// The name that probes send by SNI. It is never resolved.
     static final String SERVER_NAME = "join-secret.kvasir.invalid";
 
@@ -26,13 +26,12 @@ final class SecretKeyManager extends X509ExtendedKeyManager {
     private final Supplier<Optional<JoinSecret>> secret;
     private final Optional<X509ExtendedKeyManager> member;
 
-    SecretKeyManager(JoinSecret secret) {
+    ProbeKeys(JoinSecret secret) {
         this(() -> Optional.of(secret), Optional.empty());
     }
 
     /// If the secret changes during a handshake, that handshake fails, and the caller tries again.
-    SecretKeyManager(
-            Supplier<Optional<JoinSecret>> secret, Optional<X509ExtendedKeyManager> member) {
+    ProbeKeys(Supplier<Optional<JoinSecret>> secret, Optional<X509ExtendedKeyManager> member) {
         this.secret = secret;
         this.member = member;
     }
