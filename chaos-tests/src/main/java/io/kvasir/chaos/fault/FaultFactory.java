@@ -155,6 +155,10 @@ final class FaultFactory {
         if (kind.needs() == Needs.NETWORK) {
             return network.orElseThrow().make(kind);
         }
+        return makeWithoutNetwork(kind);
+    }
+
+    private Fault makeWithoutNetwork(FaultKind kind) {
         return switch (kind) {
             case KILL_FOLLOWER -> processes.killed(List.of(aim.follower()));
             case KILL_LEADER, TIMED_KILL -> processes.killed(List.of(aim.leader()));
