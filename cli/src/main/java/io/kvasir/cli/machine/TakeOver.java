@@ -288,7 +288,9 @@ final class TakeOver {
             }
         }
         if (!down.isEmpty()) {
-            return absent(down);
+            return down.equals(List.of(plan.self()))
+                    ? Optional.of("waiting for this machine's report")
+                    : absent(down);
         }
         List<PartitionRecovery> found =
                 admin.recoverPartitions(RecoverPartitionsRequest.getDefaultInstance())
