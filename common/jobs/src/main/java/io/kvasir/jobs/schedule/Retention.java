@@ -110,14 +110,14 @@ public final class Retention {
         Set<Entry> kept = new HashSet<>();
         for (Tier tier : schedule.tiers()) {
             List<Entry> firsts = firstOfEachSlot(schedule, tier, entries);
-            kept.addAll(firsts.subList(Math.max(0, firsts.size() - tier.count()), firsts.size()));
+            // A backup that is first in no slot is kept like one of the shortest tier.
+            List<Entry> members = tier.periodMs() == schedule.periodMs() ? entries : firsts;
+            firsts.reversed().stream().limit(tier.count()).forEach(kept::add);
+            members.reversed().stream().limit(tier.count()).forEach(kept::add);
             long ageMsMin = tier.count() * tier.periodMs() - tier.periodMs() / 2;
-            // A backup that is first in no slot gets the lifetime of the shortest tier.
-            (tier.periodMs() == schedule.periodMs() ? entries : firsts)
-                    .stream()
-                            .filter(each ->
-                                    history.getUptimeMs() - each.getStartedUptimeMs() < ageMsMin)
-                            .forEach(kept::add);
+            members.stream()
+                    .filter(each -> history.getUptimeMs() - each.getStartedUptimeMs() < ageMsMin)
+                    .forEach(kept::add);
         }
         return kept;
     }

@@ -56,7 +56,7 @@ class ScheduleSimulationTest {
 
     static LongStream seeds() {
         Long seed = Long.getLong("kvasir.schedule.seed");
-        return seed == null ? LongStream.rangeClosed(1, 2) : LongStream.of(seed);
+        return seed == null ? LongStream.of(1, 7436949093612799741L) : LongStream.of(seed);
     }
 
     static LongStream freshSeeds() {
