@@ -104,7 +104,8 @@ public final class MachineSettings {
             given.put("host", HostAddress.find(token));
         }
         CustomCertificate.resolvePaths(given);
-        given.computeIfPresent("host", (_, host) -> HostAddress.canonical(host));
+        given.computeIfPresent(
+                "host", (_, host) -> spelled(HostAddress.canonical(host), directory));
         given.computeIfPresent("bind", (_, bind) -> HostAddress.canonical(bind));
         boolean isRequested =
                 !flags.getOrDefault("host", "").isEmpty()
@@ -123,6 +124,13 @@ public final class MachineSettings {
         }
         settings.requireFreePorts();
         return settings;
+    }
+
+    /// A member's host keeps the spelling that the cluster knows, because DNS ignores case.
+    private static String spelled(String host, MachineDirectory directory) {
+        String known =
+                directory.isMember() ? MachineAddresses.current(directory.self()).getHost() : host;
+        return known.equalsIgnoreCase(host) ? known : host;
     }
 
     private void requireKnown() {

@@ -10,12 +10,14 @@ import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
+import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.tls.PortTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -123,6 +125,23 @@ class MachineRulesTest {
         directory.write(MachineDirectory.FLAGS, "host: 127.0.0.1");
         assertThatThrownBy(() -> MachineSettings.resolve(directory, Map.of(), Optional.empty()))
                 .hasMessageContainingAll("at 192.0.2.1, not at 127.0.0.1", "--host");
+    }
+
+    /// A list of machines gives a member its host in lower case, however `--host` spells it.
+    @Test
+    void anotherCaseOfTheHostIsNoMove() throws Exception {
+        MachineDirectory directory = new MachineDirectory(path);
+        LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
+        Map<String, String> flags = new HashMap<>(Map.of("host", "localhost"));
+        for (MachineSettings.Port port : MachineSettings.Port.values()) {
+            flags.put(port.setting(), Integer.toString(ports.next()));
+        }
+        MachineSettings first = MachineSettings.resolve(directory, flags, Optional.empty());
+        new FirstStart(directory, first, InstantSource.system()).run(Optional.empty());
+
+        flags.put("host", "LocalHost");
+
+        assertThat(MachineSettings.resolve(directory, flags, Optional.empty()).isMove()).isFalse();
     }
 
     @Test
