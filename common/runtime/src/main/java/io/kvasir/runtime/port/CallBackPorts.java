@@ -105,8 +105,9 @@ public final class CallBackPorts {
         try (Socket socket = new Socket()) {
             socket.connect(address, TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            return ByteString.copyFrom(socket.getInputStream().readNBytes(INCARNATION_BYTES))
-                    .equals(incarnation);
+            byte[] read = socket.getInputStream().readNBytes(INCARNATION_BYTES);
+            return read.length == INCARNATION_BYTES
+                    && ByteString.copyFrom(read).equals(incarnation);
         } catch (IOException _) {
             return false;
         }
