@@ -70,7 +70,19 @@ class ProbeRoundTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a,", "a,A:7700", "a:0", "a:65536", "a b", "https://a", "[a]:1"})
+    @ValueSource(
+            strings = {
+                "a,",
+                "a,A:7700",
+                "a:0",
+                "a:65536",
+                "a b",
+                "https://a",
+                "[a]:1",
+                "10.0.0.256",
+                "10.0.0",
+                "a..b"
+            })
     void rejectsABadList(String list) {
         assertThatThrownBy(() -> new SharedConfiguration(SECRET, List.of(list.split(",", -1))))
                 .hasMessageStartingWith("--machines has");

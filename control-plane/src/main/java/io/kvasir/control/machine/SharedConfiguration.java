@@ -7,6 +7,7 @@ import io.kvasir.proto.internal.v1.ListedMachines;
 import io.kvasir.proto.internal.v1.MachineAddress;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.netty.util.NetUtil;
+import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -49,8 +50,7 @@ public record SharedConfiguration(JoinSecret secret, List<String> addresses) {
         if (parts.matches()) {
             String host = parts.group(1);
             int port = parts.group(2) == null ? AGENT_PORT : Integer.parseInt(parts.group(2));
-            boolean isHost = host.matches(Admissions.HOST) || NetUtil.isValidIpV6Address(host);
-            if (isHost && port > 0 && port <= PORT_MAX) {
+            if (isHost(host) && port > 0 && port <= PORT_MAX) {
                 return MachineAddress.newBuilder()
                         .setHost(normalized(host))
                         .setAgentPort(port)
@@ -60,6 +60,12 @@ public record SharedConfiguration(JoinSecret secret, List<String> addresses) {
         throw new InvalidArgumentException(
                 "--machines has '%s'; it takes HOST or HOST:AGENT_PORT, separated by commas, with ports from 1 to %d"
                         .formatted(ErrorText.value(entry), PORT_MAX));
+    }
+
+    /// gRPC can dial only what is a host in a URI, which `10.0.0.256` is not.
+    private static boolean isHost(String host) {
+        return NetUtil.isValidIpV6Address(host)
+                || (host.matches(Admissions.HOST) && URI.create("//" + host).getHost() != null);
     }
 
     /// The entry that a list has for a machine at this address.
