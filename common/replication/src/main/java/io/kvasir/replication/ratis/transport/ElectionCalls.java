@@ -35,8 +35,9 @@ import org.apache.ratis.util.TimeDuration;
 /// channels resolve only by DNS, and keep the first address and connection that a peer ever had.
 ///
 /// A peer's address comes from the members of the group that calls. A channel is replaced when a
-/// call on it gets no response, so that neither a dead connection nor gRPC's backoff delays an
-/// election.
+/// call on it cannot connect or times out, so that gRPC's backoff does not delay an election. Ratis
+/// cancels its votes at the election timeout, before they time out, so votes alone do not replace a
+/// connection that has gone silent.
 public final class ElectionCalls implements GrpcServices {
     /// All groups share a peer's channel, and would otherwise each replace it.
     private static final long CHANNEL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
