@@ -84,7 +84,7 @@ public final class TimedFiles {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + path);
         } finally {
-            var _ = result.whenComplete((_, _) -> hung.remove(path));
+            var unused = result.whenComplete((value, failure) -> hung.remove(path));
         }
     }
 
