@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -21,6 +23,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The bases and log segments of one table, for point-in-time recovery. A *base* is a scan of the
@@ -60,22 +63,23 @@ public final class TableArchive {
 
     /// Returns the archived tables that have had a name, or all if it is empty.
     public static List<TableArchive> all(BackupStore archive, String tableName) {
-        Stream<String> listed =
+        Set<String> listed =
                 archive.list(tableName.isEmpty() ? TABLES : directory(tableName)).stream()
                         .filter(ENTRY.asMatchPredicate())
-                        .map(entry -> entry.substring(entry.indexOf('/') + 1));
+                        .map(entry -> entry.substring(entry.indexOf('/') + 1))
+                        .collect(Collectors.toCollection(LinkedHashSet::new));
         // Also look for the tables' directories, so that a table whose entry in the list is lost is
         // still found.
         Stream<String> stored =
                 tableName.isEmpty()
                         ? archive.directories("recovery/").stream()
                                 .filter(ENTRY.asMatchPredicate())
+                                .filter(id -> !listed.contains(id))
                                 .filter(id ->
                                         !archive.listFirst("recovery/" + id + "/manifests/", 1)
                                                 .isEmpty())
                         : Stream.empty();
-        return Stream.concat(listed, stored)
-                .distinct()
+        return Stream.concat(listed.stream(), stored)
                 .map(id -> new TableArchive(archive, id))
                 .toList();
     }

@@ -33,8 +33,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +51,7 @@ public final class RestorePoints {
 
     private static final int CALL_SECONDS = 15;
     private static final int FACTS_MAX = 10;
+    private static final int CONCURRENT_READS = 16;
 
     /// The tolerance for a caller whose clock is ahead.
     private static final long FUTURE_MS_MAX = 1000;
@@ -180,23 +184,20 @@ public final class RestorePoints {
         // If a table has this name now, "latest" means that table. It must never fall back to a
         // deleted table of the same name.
         boolean needsLive = !source.hasTimeMs() && live.filter(LiveTable::isServing).isPresent();
-        List<RecoveryStatus> named = recoverable(source.getTable(), "");
-        if (named.stream().noneMatch(each -> selects(source, each.getTableId()))
-                && !source.getTableId().isEmpty()) {
+        // Other tables are not read, because another cluster may have encrypted them.
+        Predicate<String> ids = id -> selects(source, id);
+        List<RecoveryStatus> named = recoverable(source.getTable(), "", ids);
+        if (named.isEmpty() && !source.getTableId().isEmpty()) {
             // The archive finds a table's id by an entry under its name. That entry may be lost, so
             // all tables are searched.
             named =
-                    recoverable("", "").stream()
+                    recoverable("", "", ids).stream()
                             .filter(each -> each.getTable().equals(source.getTable()))
                             .toList();
         }
         List<RecoveryStatus> candidates =
                 (source.getTableId().isEmpty() ? unambiguous(named, live) : named)
-                        .stream()
-                                .filter(status ->
-                                        selects(source, status.getTableId())
-                                                && (!needsLive || status.getEnabled()))
-                                .toList();
+                        .stream().filter(status -> !needsLive || status.getEnabled()).toList();
         return candidates.reversed().stream()
                 .flatMap(status -> within(status, source).stream())
                 .findFirst()
@@ -303,25 +304,27 @@ public final class RestorePoints {
     /// @param table empty for all tables
     /// @param archiveName empty for all archives
     public List<RecoveryStatus> recoverable(String table, String archiveName) {
+        return recoverable(table, archiveName, _ -> true);
+    }
+
+    private List<RecoveryStatus> recoverable(
+            String table, String archiveName, Predicate<String> ids) {
         List<RecoveryStatus> found = new ArrayList<>();
         for (String name : context.archives(archiveName)) {
             IdleSpans idle = idleSpans(name);
-            for (TableArchive archive : TableArchive.all(context.store(name), table)) {
-                RecoveryStatus.Builder listed =
-                        RecoveryStatus.newBuilder().setTableId(archive.id()).setArchive(name);
-                try {
-                    status(name, archive, idle).ifPresent(listed::mergeFrom);
-                    archive.corruption().ifPresent(listed::setError);
-                } catch (CorruptArchiveException e) {
-                    if (!table.isEmpty()) {
-                        throw e;
-                    }
-                    listed.setError(String.valueOf(e.getMessage()));
-                }
-                if (table.isEmpty() || !listed.getTable().isEmpty()) {
-                    found.add(listed.build());
-                }
-            }
+            List<TableArchive> archives =
+                    TableArchive.all(context.store(name), table).stream()
+                            .filter(archive -> ids.test(archive.id()))
+                            .toList();
+            Function<TableArchive, RecoveryStatus> read =
+                    archive -> listed(name, archive, idle, table.isEmpty());
+            // Each table costs several requests to the store, and all must fit into one call.
+            (table.isEmpty() && archives.size() > 1
+                            ? archives.stream()
+                                    .gather(Gatherers.mapConcurrent(CONCURRENT_READS, read))
+                            : archives.stream().map(read))
+                    .filter(listed -> table.isEmpty() || !listed.getTable().isEmpty())
+                    .forEach(found::add);
         }
         found.sort(
                 Comparator.comparing(RecoveryStatus::getTable)
@@ -330,6 +333,22 @@ public final class RestorePoints {
                                         ? 0
                                         : status.getWindowsList().getLast().getToMs()));
         return found;
+    }
+
+    private RecoveryStatus listed(
+            String name, TableArchive archive, IdleSpans idle, boolean toleratesCorruption) {
+        RecoveryStatus.Builder listed =
+                RecoveryStatus.newBuilder().setTableId(archive.id()).setArchive(name);
+        try {
+            status(name, archive, idle).ifPresent(listed::mergeFrom);
+            archive.corruption().ifPresent(listed::setError);
+        } catch (CorruptArchiveException e) {
+            if (!toleratesCorruption) {
+                throw e;
+            }
+            listed.setError(String.valueOf(e.getMessage()));
+        }
+        return listed.build();
     }
 
     /// The period counts back from the last archived change, so a lost cluster's tables stay

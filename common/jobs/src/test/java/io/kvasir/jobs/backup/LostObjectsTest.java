@@ -15,6 +15,7 @@ import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.routing.Caller;
 import java.io.IOException;
@@ -122,6 +123,21 @@ class LostObjectsTest {
         assertThat(backups.list(request.build()).getBackupsList())
                 .map(each -> each.getId() + " " + each.getState())
                 .containsExactly(NIGHTLY + " CREATING");
+    }
+
+    @Test
+    void restoresATableByIdDespiteAnotherClustersTableOfItsName() {
+        var foreign = new BackupStore(objects, ArchiveKeys.of(List.of(ArchiveKeys.generate())));
+        TableArchive other = new TableArchive(foreign, "other");
+        other.register(ORDERS.getName());
+        other.commit(base, RecoveryManifest.getDefaultInstance());
+        other.commit(log.getFirst(), RecoveryManifest.getDefaultInstance());
+
+        var source = RestoreSource.newBuilder().setTable(ORDERS.getName()).setTableId("id");
+        assertThat(new RestorePoints(context).resolve(source.build()).getTable()).isEqualTo(ORDERS);
+        assertThat(new RestorePoints(context).recoverable("", ""))
+                .map(each -> each.getTableId() + " " + each.getWindowsCount())
+                .containsExactly("other 0", "id 1");
     }
 
     private RecoveryStatus listed() {
