@@ -97,7 +97,7 @@ public record BackupSetupEditor(
                             "location", valid.getLocation(),
                             "keyId", ArchiveKeys.of(valid.getKeysList()).ids().getFirst(),
                             "recoveryDays", valid.getRecoveryDays()));
-            boolean isInPlace = isInPlace(valid, before);
+            boolean isInPlace = isInPlace(valid, before.getActive(), setting.get());
             BackupSetup next =
                     before.hasActive()
                             ? valid
@@ -169,25 +169,43 @@ public record BackupSetupEditor(
     }
 
     /// Whether the routers already know this directory or bucket under this name.
-    private boolean isInPlace(BackupSetup next, HeldBackupSetup before) {
-        if (before.hasActive()) {
-            return before.getActive().getLocation().equals(next.getLocation());
+    static boolean isInPlace(BackupSetup next, BackupSetup active, List<String> setting) {
+        if (active.getLocation().equals(next.getLocation())) {
+            return true;
+        }
+        // Under a second name, the archive would lack the key, and its tables' recovery would stop.
+        for (String entry : setting) {
+            String name = Archives.nameOf(entry);
+            require(
+                    name.equals(next.getArchive()) || !hasLocation(entry, next),
+                    "the setting archives has this location as %s; take it over with --name %s, or remove that entry"
+                            .formatted(name, name));
+        }
+        if (!active.getLocation().isEmpty()) {
+            return false;
         }
         Optional<String> named =
-                setting.get().stream()
+                setting.stream()
                         .filter(entry -> Archives.nameOf(entry).equals(next.getArchive()))
                         .findFirst();
         require(
-                named.map(entry -> place(entry.split("=", 2)[1]).equals(place(next.getLocation())))
-                        .orElse(true),
+                named.map(entry -> hasLocation(entry, next)).orElse(true),
                 "the setting archives has another location for the name "
                         + next.getArchive()
                         + "; pass that location, or choose another name with --name");
         return named.isPresent();
     }
 
-    private static String place(String location) {
-        return location.strip().replaceAll("\\?.*", "").replaceAll("/+", "/").replaceAll("/$", "");
+    private static boolean hasLocation(String entry, BackupSetup setup) {
+        return place(entry.split("=", 2)[1]).equals(place(setup.getLocation()));
+    }
+
+    /// The directory, or the bucket with its prefix and store.
+    private static List<String> place(String location) {
+        return Stream.of(location.strip().split("[?&]", -1))
+                .filter(part -> part.matches("(file:|s3:|endpoint=).*"))
+                .map(part -> part.replaceAll("/+", "/").replaceAll("/$", ""))
+                .toList();
     }
 
     /// Adds what only the archive still knows, if a recovery has lost the cluster's secrets.
