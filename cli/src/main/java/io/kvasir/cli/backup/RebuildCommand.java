@@ -73,7 +73,6 @@ public final class RebuildCommand implements Callable<Integer> {
               1. their endpoint: point the DNS name or load balancer at the new machines
               2. the certificate that they trust: under `kvasir start`, the output of `kvasir machine authority`
               3. stream consumers start again, because streams and their ARNs are new
-            The recovery file stays valid. If the old disks are not erased, run: kvasir backup setup --rotate-key --new-credentials
             """;
 
     private final Screen screen;
@@ -117,6 +116,13 @@ public final class RebuildCommand implements Callable<Integer> {
             ArchivedCluster source = source(objects, recovery, status);
             int exitStatus = rebuild(client, source, status, access.build());
             screen.out().print(CLIENTS);
+            if (status.hasSetup() ? status.getSetup().getRebuild().getIsCopy() : isCopy) {
+                screen.out().println("The recovery file still stands for the original cluster.");
+                return exitStatus;
+            }
+            screen.out()
+                    .println(
+                            "The recovery file stays valid. If the old disks are not erased, run: kvasir backup setup --rotate-key --new-credentials");
             if (!access.build()
                     .getSecretAccessKey()
                     .equals(recovery.access().getSecretAccessKey())) {
@@ -164,12 +170,7 @@ public final class RebuildCommand implements Callable<Integer> {
             BackupSetup access)
             throws IOException, InterruptedException {
         if (before.getSetup().getRebuild().getStage() == Rebuild.Stage.COMPLETE) {
-            screen.out()
-                    .println(
-                            "This cluster was already rebuilt from cluster "
-                                    + source
-                                    + "; nothing was changed.");
-            return 0;
+            return repeated(source, before.getSetup().getRebuild());
         }
         MapUpdate map =
                 MapCopies.newest(source.store(), source.id().value())
@@ -193,7 +194,8 @@ public final class RebuildCommand implements Callable<Integer> {
         boolean hasFailed = tables == RebuiltTables.Outcome.FAILED;
         BackupSetup.Builder done = status.getSetup().toBuilder();
         done.getRebuildBuilder()
-                .setStage(hasFailed ? Rebuild.Stage.CONFIGURED : Rebuild.Stage.COMPLETE);
+                .setStage(hasFailed ? Rebuild.Stage.CONFIGURED : Rebuild.Stage.COMPLETE)
+                .setLacksData(tables == RebuiltTables.Outcome.INCOMPLETE);
         done.addKeys(
                 ArchiveKeys.of(access.getKeysList())
                         .find(status.getKeyIds(0))
@@ -207,6 +209,20 @@ public final class RebuildCommand implements Callable<Integer> {
                             "error: not all tables are restored; repeat the command to try them again");
         }
         return tables == RebuiltTables.Outcome.COMPLETE ? 0 : 1;
+    }
+
+    private int repeated(ArchivedCluster source, Rebuild rebuild) {
+        screen.out()
+                .println(
+                        "This cluster was already rebuilt from cluster "
+                                + source
+                                + "; nothing was changed.");
+        if (rebuild.getLacksData()) {
+            screen.err()
+                    .println(
+                            "error: the archive lacked tables or writes; compare `kvasir table list` with `kvasir backup list`");
+        }
+        return rebuild.getLacksData() ? 1 : 0;
     }
 
     private static BackupSetup withAccess(BackupSetup.Builder setup, BackupSetup access) {

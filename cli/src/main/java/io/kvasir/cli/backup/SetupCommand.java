@@ -143,7 +143,7 @@ public final class SetupCommand implements Callable<Integer> {
             Files.deleteIfExists(pending);
             print(before, after);
             if (!noSchedule) {
-                schedule(client.admin());
+                schedule(client);
             }
         }
         return 0;
@@ -156,10 +156,7 @@ public final class SetupCommand implements Callable<Integer> {
         for (Path each : files) {
             if (Files.exists(each)) {
                 RecoveryFile read = RecoveryFile.read(each);
-                if (read.cluster().value() != status.getCluster()
-                        && Collections.disjoint(
-                                ArchiveKeys.of(read.access().getKeysList()).ids(),
-                                status.getKeyIdsList())) {
+                if (read.cluster().value() != status.getCluster() && !succeeds(status, read)) {
                     throw new InvalidArgumentException(
                             "%s is the recovery file of another cluster, %s; restore that with `kvasir backup rebuild`, or pass another --recovery-file"
                                     .formatted(each, read.cluster()));
@@ -168,6 +165,14 @@ public final class SetupCommand implements Callable<Integer> {
             }
         }
         return found;
+    }
+
+    /// A copy has the file's keys too, but the file still stands for the cluster that it copied.
+    private static boolean succeeds(BackupSetupStatus status, RecoveryFile file) {
+        return status.getSetup().hasRebuild()
+                && !status.getSetup().getRebuild().getIsCopy()
+                && !Collections.disjoint(
+                        ArchiveKeys.of(file.access().getKeysList()).ids(), status.getKeyIdsList());
     }
 
     private BackupSetup wanted(BackupSetupStatus status, List<BackupSetup> files) {
@@ -246,10 +251,13 @@ public final class SetupCommand implements Callable<Integer> {
         }
     }
 
-    private void schedule(ClusterAdmin admin) {
+    /// The shared setting would override the routers' own, and expire backups that those keep.
+    private void schedule(KvasirClient client) {
+        ClusterAdmin admin = client.admin();
         String key = ClusterSetting.BACKUP_SCHEDULE.key();
         if (admin.settings().getSettingsList().stream()
-                .noneMatch(each -> each.getKey().equals(key) && each.hasValue())) {
+                        .noneMatch(each -> each.getKey().equals(key) && each.hasValue())
+                && client.backups().describeSchedule().getSchedule().isEmpty()) {
             admin.changeSettings(
                     ChangeSettingsRequest.newBuilder().putSet(key, Schedule.DEFAULT).build());
             screen.out()
