@@ -2,6 +2,7 @@ package io.kvasir.machine;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.tls.MemberTls;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /// A roll call of a machine's peers, for a take-over. It changes no file, and needs neither a
 /// control plane nor a running machine.
@@ -23,13 +25,20 @@ public final class Survivors {
     /// The newest member list of this machine's control plane.
     private final Members known;
 
-    /// The lists of the peers that have responded, by id.
-    private final Map<String, Members> responses;
+    private final Map<String, Members> responses = new LinkedHashMap<>();
+    private final BooleanSupplier hasLeader;
 
-    Survivors(Machine self, Members known, Map<String, Members> responses) {
+    /// @param responses the lists of the peers that have responded, by id
+    /// @param hasLeader whether the known list's control plane has a leader; may take seconds
+    public Survivors(
+            Machine self,
+            MemberList known,
+            Map<String, MemberList> responses,
+            BooleanSupplier hasLeader) {
         this.self = self;
-        this.known = known;
-        this.responses = responses;
+        this.known = new Members(known);
+        responses.forEach((id, list) -> this.responses.put(id, new Members(list)));
+        this.hasLeader = hasLeader;
     }
 
     /// Like [#find], but calls a silent member several times. The first TLS handshake of a process
@@ -47,13 +56,14 @@ public final class Survivors {
         Machine self = directory.self();
         try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
             MemberTls tls = new MemberTls(material);
-            Survivors first = ask(self, new Members(directory.members()), tls, attempts);
+            Survivors first = ask(directory, new Members(directory.members()), tls, attempts);
             Members newest =
                     first.known.updatedFrom(
                             first.responses.values().stream()
                                     .sorted(Comparator.comparingLong(Members::version))
                                     .toList());
-            Survivors found = newest.equals(first.known) ? first : ask(self, newest, tls, attempts);
+            Survivors found =
+                    newest.equals(first.known) ? first : ask(directory, newest, tls, attempts);
             if (newest.withKey(self.getKey()).isEmpty()
                     || found.responses.values().stream()
                             .filter(newest::isContestedBy)
@@ -65,7 +75,9 @@ public final class Survivors {
         }
     }
 
-    private static Survivors ask(Machine self, Members known, MemberTls tls, int attempts) {
+    private static Survivors ask(
+            MachineDirectory directory, Members known, MemberTls tls, int attempts) {
+        Machine self = directory.self();
         tls.admit(known.keys());
         Map<String, CompletableFuture<Optional<Members>>> calls = new LinkedHashMap<>();
         for (Machine each : known.current()) {
@@ -76,14 +88,26 @@ public final class Survivors {
                                 () -> ask(each, tls, attempts), Thread::startVirtualThread));
             }
         }
-        Map<String, Members> responses = new LinkedHashMap<>();
-        calls.forEach((id, call) -> call.join().ifPresent(list -> responses.put(id, list)));
-        return new Survivors(self, known, responses);
+        Map<String, MemberList> responses = new LinkedHashMap<>();
+        calls.forEach((id, call) -> call.join().ifPresent(each -> responses.put(id, each.list())));
+        return new Survivors(self, known.list(), responses, () -> hasLeader(directory, known));
+    }
+
+    private static boolean hasLeader(MachineDirectory directory, Members known) {
+        try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
+            MemberTls tls = new MemberTls(material);
+            tls.admit(known.keys());
+            return known.hasLeader(tls);
+        }
     }
 
     private static Optional<Members> ask(Machine peer, MemberTls tls, int attempts) {
         Optional<Members> response = Members.ask(peer, tls);
         return response.isEmpty() && attempts > 1 ? ask(peer, tls, attempts - 1) : response;
+    }
+
+    public String self() {
+        return self.getId();
     }
 
     Members known() {
@@ -117,11 +141,17 @@ public final class Survivors {
         }
     }
 
-    /// A peer that has a recovered control plane, which this machine does not follow yet.
+    /// A peer that has a recovered control plane, which this machine does not follow yet. That is
+    /// its voter if that has responded, and otherwise a peer that follows it.
     public Optional<String> recovered() {
-        return responses.keySet().stream()
-                .filter(id -> known.isContestedBy(responses.getOrDefault(id, known)))
-                .findFirst();
+        return responses.entrySet().stream()
+                .filter(each -> known.isContestedBy(each.getValue()))
+                .min(Comparator.comparing(each -> !isVoter(each.getKey(), each.getValue())))
+                .map(Map.Entry::getKey);
+    }
+
+    private static boolean isVoter(String id, Members list) {
+        return list.controlPlanes().stream().anyMatch(each -> each.getId().equals(id));
     }
 
     /// The peers that still have the control plane from before this machine's recovery.
@@ -141,18 +171,11 @@ public final class Survivors {
     }
 
     /// Whether the control plane cannot get a quorum without these machines, and has no leader.
-    public boolean isControlPlaneLost(MachineDirectory directory, Collection<String> lost)
-            throws IOException {
+    public boolean isControlPlaneLost(Collection<String> lost) {
         List<Machine> appointed = known.controlPlanes();
-        if (2 * appointed.stream().filter(each -> lost.contains(each.getId())).count()
-                < appointed.size()) {
-            return false;
-        }
-        try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
-            MemberTls tls = new MemberTls(material);
-            tls.admit(known.keys());
-            return !known.hasLeader(tls);
-        }
+        return 2 * appointed.stream().filter(each -> lost.contains(each.getId())).count()
+                        >= appointed.size()
+                && !hasLeader.getAsBoolean();
     }
 
     /// The survivor that is to run the new control plane. All survivors choose the same, so two

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,7 +30,7 @@ import picocli.CommandLine.Mixin;
 ///
 /// Without a leader, it shows the [StoredMembers] and still fails. Scripts take the exit status 0
 /// to mean that the cluster has a leader, and search the table for `up`, `down` and `voter`. Only a
-/// leader knows those, so the table of the stored list has none of these words.
+/// leader knows those, so the stored list has none of these words, in JSON either.
 @Command(
         name = "list",
         description = {
@@ -38,7 +39,7 @@ import picocli.CommandLine.Mixin;
         },
         mixinStandardHelpOptions = true)
 public final class ListMachinesCommand implements Callable<Integer> {
-    /// How long the leader may take before the voters are probed.
+    /// How long the leader may take before a terminal shows the stored list.
     private static final Duration LEADER_WAIT = Duration.ofSeconds(3);
 
     private final Screen screen;
@@ -63,7 +64,7 @@ public final class ListMachinesCommand implements Callable<Integer> {
                     .put("id", id)
                     .put("host", host)
                     .put("state", state)
-                    .put("voter", isVoter)
+                    .put(replicas.isPresent() ? "voter" : "appointed", isVoter)
                     .putIfPresent("replicas", replicas);
         }
     }
@@ -76,36 +77,47 @@ public final class ListMachinesCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (KvasirClient client = connection.open()) {
             return connection.ownedMachine().isPresent()
-                    ? showEither(client)
+                    ? showEither(
+                            client.admin().machines()::list,
+                            ListMachinesCommand::probe,
+                            LEADER_WAIT)
                     : show(client.admin().machines().list());
         }
     }
 
-    /// Waits for the leader until the request times out. Unless `--timeout` asks for that wait, it
-    /// ends as soon as too few voters are reachable to elect one.
-    private int showEither(KvasirClient client) throws InterruptedException {
-        FutureTask<MachineList> call = new FutureTask<>(client.admin().machines()::list);
+    /// Always waits for the leader until the request times out, because a script may have started
+    /// the machines a moment ago. A person sees the stored list meanwhile.
+    int showEither(Callable<MachineList> leader, Supplier<StoredMembers> probe, Duration patience)
+            throws InterruptedException {
+        FutureTask<MachineList> call = new FutureTask<>(leader);
         Thread.startVirtualThread(call);
-        while (true) {
-            try {
-                return show(call.get(LEADER_WAIT.toMillis(), TimeUnit.MILLISECONDS));
-            } catch (TimeoutException pending) {
-                if (!connection.hasTimeout()) {
-                    StoredMembers stored = probe();
-                    if (!stored.mayElect() && !call.isDone()) {
-                        return show(stored, "most voters are unreachable");
-                    }
+        try {
+            if (screen.isTerminal() && !output.isJson()) {
+                try {
+                    return show(call.get(patience.toMillis(), TimeUnit.MILLISECONDS));
+                } catch (TimeoutException pending) {
+                    show(probe.get());
+                    screen.err()
+                            .println(
+                                    "this is the local member list; still waiting for a leader of the control plane");
                 }
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof KvasirException failed
-                        && (failed.code() == ErrorCode.UNAVAILABLE
-                                || failed.code() == ErrorCode.DEADLINE_EXCEEDED)) {
-                    return show(probe(), String.valueOf(failed.getMessage()));
-                }
-                throw e.getCause() instanceof RuntimeException other
-                        ? other
-                        : new IllegalStateException(e);
             }
+            return show(call.get());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof KvasirException failed
+                    && (failed.code() == ErrorCode.UNAVAILABLE
+                            || failed.code() == ErrorCode.DEADLINE_EXCEEDED)) {
+                show(probe.get());
+                screen.err()
+                        .println(
+                                "error: cannot reach a leader of the control plane ("
+                                        + failed.getMessage()
+                                        + "), so this is the local member list, which may be out of date; `kvasir cluster health` has the next step");
+                return 1;
+            }
+            throw e.getCause() instanceof RuntimeException other
+                    ? other
+                    : new IllegalStateException(e);
         }
     }
 
@@ -128,7 +140,7 @@ public final class ListMachinesCommand implements Callable<Integer> {
         return 0;
     }
 
-    private int show(StoredMembers stored, String cause) {
+    void show(StoredMembers stored) {
         print(
                 stored.members().stream()
                         .map(each ->
@@ -139,12 +151,6 @@ public final class ListMachinesCommand implements Callable<Integer> {
                                         each.isVoter(),
                                         Optional.empty()))
                         .toList());
-        screen.err()
-                .println(
-                        "error: cannot reach a leader of the control plane ("
-                                + cause
-                                + "), so this is the local member list, which may be out of date; `kvasir cluster health` has the next step");
-        return 1;
     }
 
     private void print(List<Row> rows) {

@@ -48,10 +48,4 @@ record StoredMembers(List<Probed> members) {
             return false;
         }
     }
-
-    /// Whether enough voters are reachable that an election may still bring a leader.
-    boolean mayElect() {
-        List<Probed> voters = members.stream().filter(Probed::isVoter).toList();
-        return 2 * voters.stream().filter(Probed::isReachable).count() > voters.size();
-    }
 }

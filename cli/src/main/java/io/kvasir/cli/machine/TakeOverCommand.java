@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -97,7 +98,6 @@ public final class TakeOverCommand implements Callable<Integer> {
     private TakeOverPlan plan(MachineDirectory directory, Optional<TakeOverFile.Request> unfinished)
             throws IOException {
         return TakeOverPlan.of(
-                directory,
                 Survivors.findWithRetries(directory),
                 unfinished,
                 alsoLost,
@@ -116,12 +116,13 @@ public final class TakeOverCommand implements Callable<Integer> {
 """
 nothing was changed. Starting a lost machine that still has its disk loses less.
 If they are gone for good, make sure that they are off, and run%s:
-  kvasir machine take-over --apply%s
+  kvasir machine take-over --apply%s%s
 """,
                         plan.successor().isPresent() && plan.survivors().size() > 1
                                 ? " on every survivor"
                                 : "",
-                        plan.partitions(Fate.EMPTIED).isEmpty() ? "" : " --allow-empty");
+                        plan.partitions(Fate.EMPTIED).isEmpty() ? "" : " --allow-empty",
+                        alsoLost.stream().map(id -> " --lost " + id).collect(Collectors.joining()));
     }
 
     private static String needless(TakeOverPlan plan) {

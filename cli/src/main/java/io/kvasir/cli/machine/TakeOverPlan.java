@@ -1,6 +1,5 @@
 package io.kvasir.cli.machine;
 
-import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.Survivors;
 import io.kvasir.machine.TakeOverFile;
 import io.kvasir.model.Plural;
@@ -14,7 +13,6 @@ import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.Table;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -53,12 +51,10 @@ record TakeOverPlan(
     ///
     /// @param alsoLost members that have been lost since the first command
     static TakeOverPlan of(
-            MachineDirectory directory,
             Survivors survivors,
             Optional<TakeOverFile.Request> unfinished,
             List<String> alsoLost,
-            MapUpdate map)
-            throws IOException {
+            MapUpdate map) {
         List<String> silent = survivors.silent();
         for (String id : alsoLost) {
             if (!silent.contains(id)) {
@@ -88,11 +84,11 @@ record TakeOverPlan(
                         ? survivors.members().stream()
                                 .filter(each -> each.getId().equals(recovered.get()))
                                 .findAny()
-                        : survivors.isControlPlaneLost(directory, lost)
+                        : survivors.isControlPlaneLost(lost)
                                 ? Optional.of(survivors.successor(lost))
                                 : Optional.empty();
         return new TakeOverPlan(
-                directory.self().getId(),
+                survivors.self(),
                 survivors.recovery(),
                 survivors.members(),
                 lost,

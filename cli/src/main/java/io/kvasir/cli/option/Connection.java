@@ -211,11 +211,6 @@ public final class Connection {
         return isLocal && machine.isMember() ? MACHINE_STOPPED : WHAT_TO_DO;
     }
 
-    /// Whether `--timeout` is given, which asks to wait for the cluster.
-    public boolean hasTimeout() {
-        return timeoutSeconds != null;
-    }
-
     /// Opens a client of one router of the same cluster, with the same TLS settings and
     /// credentials.
     public KvasirClient openAt(String endpoint, Duration timeout) {

@@ -124,7 +124,7 @@ class FollowedAdviceIT {
 
         Ran list = first.run(outage.command("list"));
         assertThat(list.status()).isEqualTo(1);
-        assertThat(list.err()).contains("most voters are unreachable", "local member list");
+        assertThat(list.err()).contains("cannot reach a leader", "local member list");
         assertThat(list.out())
                 .containsPattern("machine-1 .* reachable")
                 .containsPattern("machine-2 .* unreachable")

@@ -41,7 +41,7 @@ public final class HealthAdvice {
                     + " or repair its network; only if they are lost for good, preview a recovery on a survivor with `kvasir machine take-over`";
 
     private static final String RENEWAL =
-            "the cluster renews its own certificates within seconds; otherwise check that machine's clock, disk and log";
+            "for a client-tls-certificate, replace its files with renewed ones; the cluster renews its own certificates within seconds; if it does not, check that machine's clock, disk and log";
 
     private static final Map<String, String> FOR_MACHINES =
             Map.ofEntries(

@@ -1,0 +1,194 @@
+package io.kvasir.cli.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.kvasir.cli.machine.TakeOverPlan.Fate;
+import io.kvasir.machine.Survivors;
+import io.kvasir.machine.TakeOverFile.Request;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MemberList;
+import io.kvasir.proto.v1.MachineStatus.State;
+import io.kvasir.proto.v1.MapUpdate;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Tests of what a take-over gives up. The cluster has five machines, of which 2, 3 and 4 run a
+/// control plane. The table `Low` is on the machines 1 to 3, and `High` on 3 to 5.
+class TakeOverPlanTest {
+    private static final MemberList BEFORE = list(0, Set.of(2, 3, 4), Set.of(1, 2, 3, 4, 5));
+
+    private final Map<String, MemberList> responses = new LinkedHashMap<>();
+    private MemberList stored = BEFORE;
+    private Optional<Request> unfinished = Optional.empty();
+    private boolean hasLeader;
+
+    @Test
+    void isNeedlessWhileEverythingHasAQuorum() {
+        respond(BEFORE, 1, 2, 4, 5);
+
+        assertThat(planOn(1).lost()).isEqualTo(ids(3));
+        assertThat(planOn(1).isNeeded()).isFalse();
+    }
+
+    @Test
+    void keepsAControlPlaneThatHasAQuorum() {
+        respond(BEFORE, 1, 2, 3);
+
+        TakeOverPlan plan = planOn(1);
+
+        assertThat(plan.isNeeded()).isTrue();
+        assertThat(plan.successor()).isEmpty();
+        assertThat(text(plan))
+                .containsSubsequence("as it is", "lost:", "machine-4", "machine-5", "tables: High")
+                .doesNotContain("Low", "ALL");
+    }
+
+    @Test
+    void keepsAControlPlaneWhoseLeaderResponds() {
+        hasLeader = true;
+
+        assertThat(planOn(2).successor()).isEmpty();
+    }
+
+    @Test
+    void allSurvivorsChooseTheOneThatRanAControlPlane() {
+        respond(BEFORE, 1, 4, 5);
+
+        assertThat(IntStream.of(1, 4, 5).mapToObj(this::planOn))
+                .allSatisfy(plan -> {
+                    assertThat(plan.lost()).isEqualTo(ids(2, 3));
+                    assertThat(plan.successor().map(Machine::getId)).contains("machine-4");
+                    assertThat(text(plan)).doesNotContain("ca.crt");
+                })
+                .map(TakeOverPlan::follows)
+                .containsExactly(true, false, true);
+    }
+
+    @Test
+    void namesTheAuthorityAndTheTablesThatNoSurvivorHas() {
+        TakeOverPlan plan = planOn(1);
+
+        assertThat(plan.follows()).isFalse();
+        assertThat(plan.partitions(Fate.EMPTIED)).hasSize(1);
+        assertThat(text(plan))
+                .containsSubsequence("writes that", "Low", "ALL items", "High", "a new ca.crt");
+    }
+
+    @Test
+    void aLateSurvivorFollowsTheNewVoterAndNotAnotherFollower() {
+        respond(list(1, Set.of(4), Set.of(1, 4, 5)), 1, 4);
+
+        TakeOverPlan plan = planOn(5);
+
+        assertThat(plan.lost()).isEqualTo(ids(2, 3));
+        assertThat(plan.successor().map(Machine::getId)).contains("machine-4");
+        assertThat(text(plan)).doesNotContain("ca.crt");
+    }
+
+    @Test
+    void aRepeatedCommandWaitsForASilentSurvivorUnlessItIsNamed() {
+        interrupted(2, 3);
+        respond(BEFORE, 5);
+
+        assertThat(planOn(1).lost()).isEqualTo(ids(2, 3));
+        assertThat(planOn(1).awaited()).isEqualTo(ids(4));
+        assertThat(planOn(1).follows()).isTrue();
+
+        assertThat(planOn(1, 4).lost()).isEqualTo(ids(2, 3, 4));
+        assertThat(planOn(1, 4).follows()).isFalse();
+        assertThatThrownBy(() -> planOn(1, 5))
+                .hasMessageContainingAll("--lost is 'machine-5'", "do not respond");
+    }
+
+    @Test
+    void continuesAfterTheRestartWithoutAnotherControlPlane() {
+        interrupted(2, 3);
+        stored = list(1, Set.of(4), Set.of(1, 4, 5));
+        respond(BEFORE, 1);
+
+        TakeOverPlan plan = planOn(4);
+
+        assertThat(plan.isNeeded()).isTrue();
+        assertThat(plan.successor()).isEmpty();
+        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.awaited()).isEqualTo(ids(5));
+    }
+
+    @Test
+    void forgetsAnInterruptedCommandOnceALostMachineResponds() {
+        interrupted(2, 3);
+        respond(BEFORE, 2, 4, 5);
+
+        assertThat(planOn(1).isNeeded()).isFalse();
+    }
+
+    private void respond(MemberList list, int... machines) {
+        ids(machines).forEach(id -> responses.put(id, list));
+    }
+
+    private void interrupted(int... lost) {
+        unfinished = Optional.of(new Request(0, ids(lost), Optional.empty(), Optional.empty()));
+    }
+
+    private TakeOverPlan planOn(int machine, int... alsoLost) {
+        Machine self = stored.getMachines(machine - 1);
+        Map<String, MemberList> others = new LinkedHashMap<>(responses);
+        others.remove(self.getId());
+        MapUpdate.Builder map = MapUpdate.newBuilder();
+        addTable(map, "Low", 1, 2, 3);
+        addTable(map, "High", 3, 4, 5);
+        return TakeOverPlan.of(
+                new Survivors(self, stored, others, () -> hasLeader),
+                unfinished,
+                ids(alsoLost),
+                map.build());
+    }
+
+    private static void addTable(MapUpdate.Builder map, String name, int... machines) {
+        int number = 100 + map.getTablesCount();
+        map.addTablesBuilder().setName(name).setKeyspace(number);
+        map.addPartitionsBuilder()
+                .setId(number)
+                .setEpoch(1)
+                .setRange(ClusterCodec.toWire(GlobalKey.keyspaceRange(new KeyspaceId(number))))
+                .addAllReplicas(ids(machines).stream().map(id -> id + ".00000001").toList());
+    }
+
+    private static MemberList list(long recoveries, Set<Integer> voters, Set<Integer> members) {
+        MemberList.Builder list =
+                MemberList.newBuilder()
+                        .setVersion((recoveries << Integer.SIZE) + 1)
+                        .setRecovery(recoveries);
+        for (int number = 1; number <= 5; number++) {
+            list.addMachinesBuilder()
+                    .setId("machine-" + number)
+                    .setKey(ByteString.copyFromUtf8("key " + number))
+                    .setState(members.contains(number) ? State.ACTIVE : State.REMOVED)
+                    .setAppointment(voters.contains(number) ? 1 : 0);
+        }
+        return list.build();
+    }
+
+    private static List<String> ids(int... machines) {
+        return IntStream.of(machines).mapToObj(number -> "machine-" + number).toList();
+    }
+
+    private static String text(TakeOverPlan plan) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        plan.print(new PrintStream(bytes, true, UTF_8));
+        return bytes.toString(UTF_8);
+    }
+}
