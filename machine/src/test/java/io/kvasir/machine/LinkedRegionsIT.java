@@ -161,6 +161,7 @@ class LinkedRegionsIT {
         replicates(us, eu);
         hasTheLeastRights(us, eu.secret());
         rejects(() -> rename(us, AP), "must stay us-east-1");
+        resumesAfterBothHaveUnlinked(us, eu);
 
         // The new port makes both sides connect again, to a certificate of the new authority.
         eu.client.admin().machines().rotateAuthority(false);
@@ -202,6 +203,18 @@ class LinkedRegionsIT {
                                 .build());
         rejects(() -> eu.regions().link(orphan), INVALID);
         eventually(() -> assertThat(eu.regions().list().getRegionsList()).isEmpty());
+    }
+
+    private void resumesAfterBothHaveUnlinked(Host us, Host eu) {
+        String early = eu.regions().createToken(HOUR);
+        rejects(() -> us.regions().link(early), "us-east-1 already has a link");
+        assertThat(us.regions().unlink(EU, true).getTables()).isEqualTo(1);
+        us.client.put(PutItem.into(TABLE, Item.of("id", AttributeValue.of(++items))));
+        rejects(() -> us.regions().link(early), "eu-west-1 already has a link");
+        assertThat(eu.regions().unlink(US, true).getRemoved()).isTrue();
+        rejects(() -> us.regions().link(early), INVALID);
+        us.regions().link(eu.regions().createToken(HOUR));
+        replicates(us, eu);
     }
 
     private void hasTheLeastRights(Host us, String secret) {
@@ -263,11 +276,6 @@ class LinkedRegionsIT {
         ap.regions().link(eu.regions().createToken(HOUR));
         addReplica(us, ap, AP);
         replicates(eu, ap);
-
-        // A link that one side has removed by force resumes with a new token.
-        assertThat(us.regions().unlink(EU, true).getTables()).isEqualTo(1);
-        us.regions().link(eu.regions().createToken(HOUR));
-        replicates(us, eu);
 
         ap.machine.close();
         us.client.replicas(TABLE).removeLost(AP);

@@ -124,8 +124,8 @@ final class CardExchange implements AutoCloseable {
                     !book.isOverruled(region, response.getStored())
                             || !store.read().isOverruled(region, response.getStored()),
                     region
-                            + " has machines or secrets for this region that are not its own, perhaps from a removed machine; link the regions again with a new token");
-            // A response must not outlive its link, which a token may have replaced meanwhile.
+                            + " has machines or secrets for this region that are not its own, perhaps from a removed machine; run `kvasir region unlink --force` in both regions, and link them again");
+            // A response must not outlive its link, which may have been replaced meanwhile.
             UnaryOperator<LinkBook> inform =
                     each ->
                             each.link(region).filter(now -> isSameLink(link, now)).isPresent()
@@ -135,7 +135,7 @@ final class CardExchange implements AutoCloseable {
             if (!inform.apply(store.copy()).equals(store.copy())) {
                 var _ = store.edit(inform);
             }
-            record(region, new Contact("", ErrorText.value(response.getProblem())));
+            record(region, new Contact("", ErrorText.line(ErrorText.value(response.getProblem()))));
         } catch (RuntimeException e) {
             record(region, new Contact(Errors.of(e).message(), ""));
         } finally {

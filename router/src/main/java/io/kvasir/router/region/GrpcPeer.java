@@ -12,6 +12,7 @@ import io.grpc.stub.MetadataUtils;
 import io.kvasir.jobs.region.Peer;
 import io.kvasir.jobs.region.Region;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
@@ -231,6 +232,7 @@ final class GrpcPeer implements Peer, AutoCloseable {
                                     Throwables.getRootCause(failed.status()).getMessage(),
                                     "the connection was closed"));
         }
+        String message = ErrorText.line(failure.message());
         // The link's credentials are at fault, not those of this router's client.
         return failure.code() == ErrorCode.UNAUTHENTICATED
                         || failure.code() == ErrorCode.PERMISSION_DENIED
@@ -240,9 +242,8 @@ final class GrpcPeer implements Peer, AutoCloseable {
                                 + name
                                 + " rejects the credentials of "
                                 + (isLinked ? "its link: " : "the regions file: ")
-                                + failure.message())
-                : new RequestFailedException(
-                        failure.code(), "region " + name + ": " + failure.message());
+                                + message)
+                : new RequestFailedException(failure.code(), "region " + name + ": " + message);
     }
 
     /// Closes the connections once their calls have ended.

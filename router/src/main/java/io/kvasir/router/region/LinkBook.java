@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 ///
 /// - No two links have the same region, and none has this cluster's.
 /// - A cluster switches to a secret only after the other side has stored its hash.
-/// - Only a token changes the cluster that a region's name stands for, or takes its card back to an
-///   older version.
+/// - A token never replaces a link. Its holder can claim any name and cluster id, and would get the
+///   tables that this cluster shares with that region.
 ///
 /// Example: `eu` removes a machine. Its card no longer has that key, and counts one removal more.
 /// It makes a second secret, and `us` stores the card. `eu` then switches, and its next card drops
@@ -182,39 +182,41 @@ record LinkBook(StoredLinks stored) {
         return one.toBuilder().setVersion(other.getVersion()).build().equals(other);
     }
 
-    /// Stores the secret with which this cluster will present a token. An existing link keeps
-    /// working, and an earlier attempt keeps its secret.
+    /// Stores a pending link, with the secret with which this cluster will present a token. An
+    /// earlier attempt keeps its secret, and one that has succeeded with this token stays as it is.
     LinkBook offering(RegionCard peer, ByteString token, String secret) {
         requireLinkable(peer);
-        Link known =
-                link(peer.getRegion())
-                        .filter(link -> link.getPeer().getCluster() == peer.getCluster())
-                        .orElse(null);
-        if (known == null || isPending(known)) {
-            return with(
-                    Link.newBuilder()
-                            .setPeer(peer.toBuilder().clearSecretHashes())
-                            .setToken(token)
-                            .setSecret(known == null ? secret : known.getSecret())
-                            .setRemovals(known == null ? removals(peer) : known.getRemovals()));
+        Optional<Link> known = link(peer.getRegion());
+        if (known.isPresent() && !isPending(known.get())) {
+            require(known.get().getToken().equals(token), alreadyLinked(peer));
+            return this;
         }
-        return known.getNextSecret().isEmpty() && !known.getToken().equals(token)
-                ? with(known.toBuilder().setNextSecret(secret))
-                : this;
+        Optional<Link> earlier =
+                known.filter(link -> link.getPeer().getCluster() == peer.getCluster());
+        return with(
+                Link.newBuilder()
+                        .setPeer(peer.toBuilder().clearSecretHashes())
+                        .setToken(token)
+                        .setSecret(earlier.map(Link::getSecret).orElse(secret))
+                        .setRemovals(earlier.map(Link::getRemovals).orElse(removals(peer))));
     }
 
-    /// Stores a link that a token has made, in place of the token and of any earlier link.
-    ///
-    /// @param removals those of both sides when the secret was made
-    LinkBook linked(RegionCard peer, ByteString token, String secret, int removals) {
+    /// Replaces one of this cluster's tokens with a link to the cluster that presents it.
+    LinkBook linked(RegionCard peer, ByteString token, String secret) {
         requireLinkable(peer);
+        require(link(peer.getRegion()).isEmpty(), alreadyLinked(peer));
         return withoutTokens(each -> each.getHash().equals(token))
                 .with(
                         Link.newBuilder()
                                 .setPeer(peer)
                                 .setToken(token)
                                 .setSecret(secret)
-                                .setRemovals(removals));
+                                .setRemovals(removals(peer)));
+    }
+
+    private String alreadyLinked(RegionCard peer) {
+        return "%s already has a link to %s. To replace it, run `kvasir region unlink %2$s --force` in %1$s, and use a new token. If two clusters have that name, rename the new one with `kvasir setting set dynamodb-region=NAME`"
+                .formatted(own().getRegion(), peer.getRegion());
     }
 
     private void requireLinkable(RegionCard peer) {
@@ -226,20 +228,18 @@ record LinkBook(StoredLinks stored) {
                 !name.equals(own().getRegion()),
                 "both clusters are region %s. Rename one with `kvasir setting set dynamodb-region=NAME`, and restart its machines one at a time. Its ARNs change, so first update the policies and clients that name %1$s"
                         .formatted(name));
-        Optional<Link> known = link(name);
         require(
-                known.filter(link -> !isPending(link))
-                        .filter(link -> link.getPeer().getCluster() != peer.getCluster())
-                        .isEmpty(),
-                "%s is linked to another cluster that is region %s. If that one is gone, run `kvasir region unlink %2$s --force` in %1$s; otherwise rename the new one with `kvasir setting set dynamodb-region=NAME`"
-                        .formatted(own().getRegion(), name));
-        require(
-                known.isPresent() || links().size() < LINKS_MAX,
+                link(name).isPresent() || links().size() < LINKS_MAX,
                 own().getRegion() + " has " + LINKS_MAX + " links, which is the limit");
     }
 
     LinkBook without(String region) {
         return withLinks(links().stream().filter(each -> !region(each).equals(region)).toList());
+    }
+
+    /// Also revokes the tokens, because the region may have one, and its name is now free.
+    LinkBook lockingOut(String region) {
+        return without(region).withTokens(List.of());
     }
 
     LinkBook withoutTokens(Predicate<StoredLinks.Token> ended) {

@@ -100,15 +100,15 @@ public final class RegionLinker implements AutoCloseable {
         String fresh = LinkCredentials.newSecret();
         LinkBook book = store.edit(each -> each.offering(contacts, hash, fresh));
         Link link = book.link(region).orElseThrow();
-        if (!LinkBook.isPending(link) && link.getToken().equals(hash)) {
+        if (!LinkBook.isPending(link)) {
             return region;
         }
-        String secret = link.getNextSecret().isEmpty() ? link.getSecret() : link.getNextSecret();
+        String secret = link.getSecret();
         RegionCard peer;
         try (GrpcPeer other = new GrpcPeer(contacts, new LinkCredentials(store.region(), secret))) {
             peer = present(other, token, book.card(secret), secret.equals(fresh));
         } catch (RequestFailedException e) {
-            if (e.code() == ErrorCode.PRECONDITION_FAILED && LinkBook.isPending(link)) {
+            if (e.code() == ErrorCode.PRECONDITION_FAILED) {
                 var _ =
                         store.edit(each ->
                                 each.link(region).equals(Optional.of(link))
@@ -119,14 +119,17 @@ public final class RegionLinker implements AutoCloseable {
         }
         var _ =
                 store.edit(each -> {
-                    LinkBook.require(each.link(region).isPresent(), "the link was just removed");
-                    return each.linked(peer, hash, secret, link.getRemovals());
+                    LinkBook.require(
+                            each.link(region).map(Link::getToken).equals(Optional.of(hash)),
+                            "another command has just changed the link; see `kvasir region list`");
+                    // An exchange may have stored this card, or a newer one, meanwhile.
+                    return each.informed(peer, List.of());
                 });
         return region;
     }
 
     /// @param isFirst whether no earlier command can have presented this card
-    /// @throws RequestFailedException with PRECONDITION_FAILED if the other cluster has no link
+    /// @throws RequestFailedException with PRECONDITION_FAILED if the other cluster rejects it
     private static RegionCard present(
             GrpcPeer other, RegionToken token, RegionCard own, boolean isFirst) {
         RegionCard contacts = token.getCard();
@@ -186,7 +189,7 @@ public final class RegionLinker implements AutoCloseable {
                                 if (unused(each, hash).isEmpty()) {
                                     throw access.rejectToken(source);
                                 }
-                                return each.linked(peer, hash, secret, each.removals(peer));
+                                return each.linked(peer, hash, secret);
                             });
                         });
         return book.card(book.link(peer.getRegion()).orElseThrow());
@@ -218,7 +221,7 @@ public final class RegionLinker implements AutoCloseable {
         }
         // A region that is removed by force may be hostile, and must not delay that.
         if (force || LinkBook.isPending(link)) {
-            var _ = store.edit(book -> book.without(region));
+            var _ = store.edit(book -> force ? book.lockingOut(region) : book.without(region));
             return response.setRemoved(true).setRemoteProblem(tell(link).orElse("")).build();
         }
         Optional<String> problem = tell(link);

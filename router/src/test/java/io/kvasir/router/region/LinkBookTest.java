@@ -17,10 +17,11 @@ import org.junit.jupiter.api.Test;
 
 class LinkBookTest {
     private static final ByteString TOKEN = ByteString.copyFromUtf8("token");
+    private static final ByteString NEW_TOKEN = ByteString.copyFromUtf8("new token");
     private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 
     private final RegionCard eu = card(2, 10, "first");
-    private final LinkBook us = onMachine(LinkBook.EMPTY, 1).linked(eu, TOKEN, "old", 0);
+    private final LinkBook us = onMachine(LinkBook.EMPTY, 1).linked(eu, TOKEN, "old");
 
     private static RegionCard card(long cluster, long version, String secret) {
         return RegionCard.newBuilder()
@@ -84,11 +85,30 @@ class LinkBookTest {
     }
 
     @Test
-    void aTokenEndsATakeOverButGivesNoOtherClusterTheName() {
-        LinkBook taken = us.informed(card(2, Long.MAX_VALUE, "thief"), List.of());
-        assertThat(admits(taken.linked(eu, TOKEN, "new", 0), "thief")).isFalse();
-        assertThatThrownBy(() -> us.linked(card(3, 1, "other"), TOKEN, "new", 0))
-                .hasMessageContaining("kvasir region unlink eu --force");
+    void aTokenReplacesNoLinkWhateverClusterItsHolderClaimsToBe() {
+        for (RegionCard claimed : List.of(card(2, 11, "other"), card(3, 11, "other"))) {
+            assertThatThrownBy(() -> us.linked(claimed, NEW_TOKEN, "new"))
+                    .hasMessageContaining("kvasir region unlink eu --force");
+            assertThatThrownBy(() -> us.offering(claimed, NEW_TOKEN, "new"))
+                    .hasMessageContaining("kvasir region unlink eu --force");
+        }
+        assertThat(us.offering(eu, TOKEN, "repeated")).isEqualTo(us);
+    }
+
+    /// Otherwise both commands would succeed, and each side would keep a secret that the other has
+    /// not stored.
+    @Test
+    void aClusterThatPresentsATokenRejectsTheOtherDirection() {
+        LinkBook pending = us.without("eu").offering(eu, TOKEN, "one");
+        assertThatThrownBy(() -> pending.linked(eu, NEW_TOKEN, "two"))
+                .hasMessageContaining("already has a link to eu");
+    }
+
+    @Test
+    void aRegionThatIsLockedOutCannotReturnWithAnEarlierToken() {
+        LinkBook book = RegionTokens.adding(us, StoredLinks.Token.newBuilder(), 3600, NOW);
+        assertThat(admits(book.lockingOut("eu"), "first")).isFalse();
+        assertThat(RegionTokens.valid(book.lockingOut("eu"), NOW)).isEmpty();
     }
 
     @Test
