@@ -288,7 +288,7 @@ final class TakeOver {
             }
         }
         if (!down.isEmpty()) {
-            return down.equals(List.of(plan.self()))
+            return down.contains(plan.self())
                     ? Optional.of("waiting for this machine's report")
                     : absent(down);
         }
