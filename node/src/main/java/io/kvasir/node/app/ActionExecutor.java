@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class ActionExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ActionExecutor.class);
 
-    /// Creating a replica takes tens of milliseconds, and heartbeats must not be delayed.
+    /// The most replicas that one round creates. Each takes tens of milliseconds on the heartbeat's
+    /// thread, so many more would delay the next heartbeat.
     private static final int MADE_PER_ROUND_MAX = 16;
 
     private final Replicas replicas;
@@ -44,7 +45,8 @@ public final class ActionExecutor {
     private final Assignments assignments;
     private final PartitionWork work;
 
-    /// Separate from `work`: callers wait for table rules.
+    /// Tracks changes of table rules. It is separate from `work`, so that a client that waits for
+    /// such a change does not also wait for the partition's other long actions.
     private final PartitionWork rulesWork;
 
     private final Memberships memberships;
@@ -125,8 +127,9 @@ public final class ActionExecutor {
         splitter.forgetOthers(desired.sequencedValues());
     }
 
-    /// Removes the replicas that failed to open, once the control plane confirms a replacement. One
-    /// that is merely unassigned may be the last copy.
+    /// Removes the replicas that failed to open, once the control plane confirms that they were
+    /// replaced. A missing assignment is not enough, because the replica may hold the last copy of
+    /// its data.
     private void removeStopped(SequencedMap<PartitionId, Desired> desired) {
         for (PartitionId partition : replicas.stopped()) {
             Desired wanted = desired.get(partition);
@@ -231,7 +234,8 @@ public final class ActionExecutor {
                         .submit(
                                 SystemCommand.exclusive((state, nowMs, view) ->
                                         Maintenance.setRules(state, keyspace, rules)));
-        // Only on success: each report starts a round, which would retry a failure without a pause.
+        // Report only if the rules were applied. Each report starts another round, so reporting a
+        // failure would retry it in a loop without a pause.
         var _ =
                 set.thenRun(() ->
                         replica.state()
@@ -242,7 +246,8 @@ public final class ActionExecutor {
         return set;
     }
 
-    /// The caller that enabled TTL on a small table waits for its backfill.
+    /// Reports the new rules at once. If they need a TTL backfill, this starts it ahead of the next
+    /// sweep, because a client that enables TTL on a small table waits for it.
     private void rulesApplied(Replica replica, TableRules rules) {
         finished.run();
         if (rules.ttl().filter(rule -> rule.walk().isPresent()).isPresent()) {
@@ -282,7 +287,8 @@ public final class ActionExecutor {
                                                                 .stream())
                                                 .toList()))
                         .thenCompose(done -> PartitionWork.propagateCommit(replica, done));
-        // Not part of the returned future, which must be complete before the next round starts.
+        // `finished` starts the next round, which must find this action complete. So it runs after
+        // the returned future, and not as a stage of it.
         var _ = dropped.thenRun(finished);
         return dropped;
     }

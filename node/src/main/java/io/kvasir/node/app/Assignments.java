@@ -112,7 +112,9 @@ public final class Assignments {
         return changed;
     }
 
-    /// Leaders are among these, so that a node whose disk hangs can still give leadership away.
+    /// Returns the response without the fields whose changes do not require rewriting the file.
+    /// Leaders are among those fields, so a node whose disk hangs can still learn that it should
+    /// transfer a leadership.
     private static HeartbeatResponse withoutVolatileFields(HeartbeatResponse response) {
         HeartbeatResponse.Builder lasting = response.toBuilder();
         for (Assignment.Builder each : lasting.getAssignmentsBuilderList()) {

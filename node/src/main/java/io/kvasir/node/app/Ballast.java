@@ -10,7 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file that holds disk space back for the time when another program has taken all the rest.
+/// A file that occupies disk space in reserve. If another program fills the disk, the node shrinks
+/// the file to get space to work with.
 public final class Ballast {
     private static final Logger LOG = LoggerFactory.getLogger(Ballast.class);
     private static final int STEP_BYTES = 1 << 20;

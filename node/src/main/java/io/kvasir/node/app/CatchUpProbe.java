@@ -70,7 +70,8 @@ final class CatchUpProbe implements Page.Source {
                         .orElseGet(() -> page(200, "ok")));
     }
 
-    /// Stays empty after the first success, because later losses say nothing about this node.
+    /// Returns why the node has not caught up yet, or empty if it has. After the first success the
+    /// result stays empty, because later under-replication says nothing about this node's start.
     private synchronized Optional<String> missing() {
         if (isBack) {
             return Optional.empty();
@@ -98,7 +99,8 @@ final class CatchUpProbe implements Page.Source {
                                 + " replicas");
     }
 
-    /// Corrupt, removed and learner replicas pass: they are counted as under-replication instead.
+    /// Whether the probe can stop waiting for a replica. It does not wait for one that is removed,
+    /// quarantined, stopped or a learner: the count of under-replicated partitions covers those.
     private boolean hasCaughtUp(Map.Entry<PartitionId, CompletableFuture<Long>> each) {
         Replica replica = replicas.get(each.getKey());
         if (replica == null

@@ -178,7 +178,8 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
     @Override
     public void join(ClusterId cluster, Level level) {
         identity.setProperty(NAME, identity.getProperty(NAME, identity.getProperty(NODE)));
-        // Builds that predate feature versions read the node name here and print it on a mismatch.
+        // Locks out builds that predate cluster feature versions. They compare this property with
+        // their node name, reject the mismatch and print the value, which is the remedy.
         identity.setProperty(NODE, "(start a newer version)");
         identity.setProperty(CLUSTER, cluster.toString());
         identity.setProperty(LEVEL, level.toString());
@@ -193,7 +194,7 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
         return raft(root);
     }
 
-    /// A file without meaning, whose syncs are timed.
+    /// The file that [DelayProbes] syncs to measure the disk's latency. Its content is never used.
     Path syncProbe() {
         return root.resolve("sync-probe");
     }

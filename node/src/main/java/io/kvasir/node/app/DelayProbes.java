@@ -37,8 +37,8 @@ final class DelayProbes {
     private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long UNREACHABLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /// A peer's best round trip rises by this much with each ping, so that a longer route comes to
-    /// count as distance.
+    /// A peer's best round trip, which stands for its distance, may rise by this much with each
+    /// ping. Otherwise a route that has become longer would count as a delay for ever.
     private static final long DRIFT_NANOS = 100_000;
 
     /// TCP retransmits after at least 200 ms.
@@ -150,7 +150,9 @@ final class DelayProbes {
             }
             node = watched.get(Math.floorMod(pings++, watched.size()));
             peer = peers.computeIfAbsent(node, _ -> new Peer());
-            // Another ping would make TCP retransmit early, and hide the loss.
+            // Skip a peer that was recently unreachable, or whose previous pings are in flight. If
+            // one of those was lost, more traffic would make TCP retransmit it early, and the loss
+            // would go unnoticed.
             if (peer.waiting
                     || (peer.unreachableNanos != null
                             && begun - peer.unreachableNanos < UNREACHABLE_NANOS)) {

@@ -101,8 +101,9 @@ final class DiskMonitor implements LocalDisk {
                     reserve.bytes());
         }
         if (now == DiskPressure.EXHAUSTED && sampled == now) {
-            // By the second sample, the program that filled the disk has probably failed. The other
-            // half is for the next start.
+            // Release half of the ballast once the disk is exhausted in two samples in a row. By
+            // then the program that filled it has probably failed, and will not take that space
+            // too. The other half is kept so that the node can restart on a full disk.
             ballast.resize(Math.min(ballast.bytes(), reserve.ballastBytes() / 2));
         } else if (free > reserve.resumeBytes() + reserve.ballastBytes()) {
             ballast.resize(reserve.ballastBytes());

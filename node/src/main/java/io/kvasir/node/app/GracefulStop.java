@@ -96,10 +96,12 @@ record GracefulStop(NodeId self, Replicas replicas, GrpcLeaderReadIndex peers) {
                 .toList();
     }
 
-    /// A leader that is too new or too slow to answer counts as lagging itself. During an election,
-    /// all other members do.
+    /// Returns the nodes that must catch up before the partition has a quorum without this node,
+    /// according to its leader. If the call fails, as when the leader is too new or too slow, the
+    /// leader itself counts as lagging. During an election, all other members do.
     private CompletableFuture<List<NodeId>> lagging(Replica replica) {
-        // The replica's own copy of the leadership trails the end of a transfer.
+        // Use the log's status: `Replica.leadership()` is a cached notification, which can still
+        // name the old leader just after a transfer.
         ReplicaStatus status = replica.status();
         Optional<NodeId> leader = status.leadership().leader().map(ReplicaId::node);
         if (leader.isEmpty() && status.role() != ReplicaStatus.Role.STOPPED) {

@@ -20,7 +20,8 @@ final class HeartbeatDeltas {
             HeartbeatRequest.Builder report,
             SequencedMap<PartitionId, ReplicaSample> replicas,
             Function<HeartbeatRequest.Builder, Optional<HeartbeatResponse>> send) {
-        // A recovery reads single heartbeats.
+        // A heartbeat with an inventory is sent in full, because disaster recovery reads it without
+        // any earlier ones.
         if (report.hasInventory()) {
             baseline = 0;
         }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// The content of a node's heartbeats. It builds a report from the node's components, and hands the
 /// control plane's response to them.
 public final class HeartbeatExchange {
-    /// A node that cannot carry out assignments for longer falls silent, so that it is replaced.
+    /// How long interim heartbeats stand in for the regular one. After that the node stops
+    /// reporting, so that the control plane replaces a node that cannot carry out assignments.
     private static final Duration INTERIM_MAX = Duration.ofMinutes(1);
 
     private final Node node;
@@ -93,8 +94,9 @@ public final class HeartbeatExchange {
         response.ifPresent(received -> accept(received, sentNanos));
     }
 
-    /// Exchanges a heartbeat that needs no disk, if the regular one is overdue. Its assignments are
-    /// ignored, because it may have observed a round of actions halfway.
+    /// Sends an interim heartbeat, which needs no disk, if the regular one is overdue. The
+    /// assignments in its response are ignored, because its report may show a round of actions that
+    /// is only half done.
     void reportIfOverdue(ControlPlaneLink link, Duration overdue, Supplier<NodeDelays> delays) {
         calling.lock();
         try {

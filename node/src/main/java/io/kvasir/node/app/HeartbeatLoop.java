@@ -39,8 +39,8 @@ final class HeartbeatLoop {
         Runnable heartbeat =
                 () -> {
                     if (!hasReported()) {
-                        // A process's first RPC takes seconds or times out, so it is no use for the
-                        // time.
+                        // Report twice at the start. A process's first RPC takes seconds or times
+                        // out, so its response cannot set the cluster time accurately.
                         report.run();
                     }
                     report.run();

@@ -76,7 +76,8 @@ final class KeyspaceSurvey {
         running.set(false);
     }
 
-    /// A replica that restarts without a quorum has its recent items only in its log.
+    /// Samples a replica's store, and also its unapplied log entries. A replica that restarts
+    /// without a quorum cannot apply them, so its recent items are only in its log.
     private static void sample(Replica replica, ItemSample sample) throws IOException {
         PartitionState[] state = {replica.state()};
         sample.addStored(replica.store(), state[0].range());

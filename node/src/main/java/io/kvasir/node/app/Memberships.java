@@ -144,7 +144,9 @@ final class Memberships {
         changes.put(partition, new Change(to, done));
     }
 
-    /// Empty for a sole member: it may have changed its address, which no peer depended on.
+    /// Returns a replica as the group's configuration lists it, with its stored address. Empty if
+    /// it is not a member, or is the only one. A sole member's stored address may be outdated: it
+    /// was free to move, because no peer had to reach it.
     private static Optional<Member> present(ReplicaStatus status, ReplicaId replica) {
         return status.members().stream()
                 .filter(member -> member.replica().equals(replica) && status.members().size() > 1)

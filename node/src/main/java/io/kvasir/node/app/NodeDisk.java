@@ -34,7 +34,7 @@ final class NodeDisk {
         this.runtime = runtime;
         this.space = space;
         NodeConfig config = runtime.config();
-        // Before the store, because it frees space on a full disk.
+        // The monitor comes first: on a full disk it releases ballast, so that the store can open.
         monitor = new DiskMonitor(space, config.data(), probes);
         var options =
                 new RocksNodeStore.Config(
@@ -62,7 +62,8 @@ final class NodeDisk {
                 threads.loop("stray-sweep-"),
                 STRAY_SWEEPS,
                 () -> replicas.sweeps().sweepStrays(compactor));
-        // Closed before its loop, which would wait for a compaction.
+        // Registered after the loop, so that it closes first and cancels its compaction. Stopping
+        // the loop would otherwise wait for that compaction.
         runtime.own(strays);
     }
 

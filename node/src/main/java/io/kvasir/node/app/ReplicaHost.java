@@ -245,7 +245,8 @@ final class ReplicaHost {
         threads.every(threads.loop("count-"), COUNT_SWEEPS, sweeps::sweepCounts);
         threads.every(samples, DAMAGE_SWEEPS, replicas::quarantineDamaged);
         threads.every(threads.loop("salvage-"), DAMAGE_SWEEPS, salvager::sweep);
-        // Closed before the loops, which would wait for a slow scan.
+        // Registered after the loops, so that it closes first, which makes paced tasks give up.
+        // Stopping the loops would otherwise wait for a slow scan.
         runtime.own(replicas.pacer());
     }
 

@@ -74,7 +74,8 @@ final class ReplicaSampler {
             changes.get().takeDue(DueQueue.NOW).forEach(table -> changed.add(table.value()));
             indexes.laggingTables(replica.partition()).forEach(table -> changed.add(table.value()));
         }
-        // Read last, so that it has those changes, and a ready leader's entries of earlier terms.
+        // Read the state last. It then includes the changes that made those tables due and, if the
+        // status shows a ready leader, all entries of earlier terms.
         PartitionState state = replica.state();
         boolean counts = leads && state.tables().counted();
         Scope now = new Scope(changes, status.leadership().term(), state.epoch(), counts);

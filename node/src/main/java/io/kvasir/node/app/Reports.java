@@ -151,8 +151,8 @@ final class Reports {
         return report;
     }
 
-    /// A leader that has not committed in its term knows neither the committed membership nor all
-    /// rules.
+    /// Whether the replica is reported as the leader. It must be ready, because until it has
+    /// committed an entry in its term, it may know neither the committed membership nor all rules.
     static boolean leads(ReplicaStatus status) {
         return status.role() == ReplicaStatus.Role.LEADER && status.leadership().ready();
     }

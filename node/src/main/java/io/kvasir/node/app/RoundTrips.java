@@ -15,7 +15,8 @@ final class RoundTrips {
     private final long[] recentNanos = new long[3];
     private int next;
 
-    /// Records a round trip, and returns whether little but the distance delayed it.
+    /// Records a round trip, and returns whether it was prompt: at most `DELAY_NANOS_MAX` longer
+    /// than the estimated distance to the control plane.
     boolean record(long nanos) {
         recentNanos[next] = nanos;
         next = (next + 1) % recentNanos.length;

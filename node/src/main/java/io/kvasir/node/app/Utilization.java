@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 
 /// A moving average of a resource's utilization.
 final class Utilization {
-    /// That of the machine's processors, or in a container of the available ones. All nodes in a
-    /// process share it: the JVM measures load since the last call by anyone, and has no data
-    /// immediately after a call.
+    /// The utilization of the machine's processors or, in a container, of those available to it.
+    /// All nodes in a process share this instance. The JVM reports the load since anyone last
+    /// queried it, so a second instance would get no data right after the first.
     static final Utilization CPU = new Utilization(bean()::getCpuLoad, System::nanoTime);
 
     private static final Duration INTERVAL_MIN = Duration.ofMillis(500);

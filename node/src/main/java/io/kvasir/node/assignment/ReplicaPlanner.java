@@ -75,8 +75,9 @@ public final class ReplicaPlanner {
             wanted.split().ifPresent(split -> expected.add(split.child()));
             ActualReplica actual = replicas.get(wanted.partition().id());
             if (!wanted.partition().replicas().contains(self) && !isLeader(actual)) {
-                // A node that led when it reported is also sent the partition. By now another node
-                // may lead, with this one still a voting member.
+                // The control plane also sends a partition to the node that last reported leading
+                // it, even if that node should hold no replica. Another node may lead by now while
+                // this one still votes, so the replica is removed only once it is released.
                 if (actual != null && wanted.released()) {
                     actions.add(new Action.Remove(wanted.partition().id()));
                 }
@@ -166,7 +167,8 @@ public final class ReplicaPlanner {
     private void lead(
             Desired wanted, ActualReplica replicas, ReplicaStatus status, List<Action> actions) {
         PartitionId partition = wanted.partition().id();
-        // An assignment from before a split would bring back the tables that were pruned since.
+        // Tables outside the range are skipped. An assignment from before a split still lists them,
+        // and would bring back the drop markers and rules that were pruned since.
         List<KeyspaceId> toDrop =
                 wanted.droppedKeyspaces().stream()
                         .filter(replicas.state()::overlaps)
@@ -223,8 +225,9 @@ public final class ReplicaPlanner {
                 && allCaughtUp(members, status);
     }
 
-    /// A merge starts only with settled, caught-up members. Once started it waits for no member,
-    /// because the neighbour may be sealed.
+    /// A merge starts only if the membership is settled and all members have caught up. Once
+    /// started, it resumes without waiting for any member, because the neighbour may be sealed, and
+    /// serves no requests until the merge ends.
     private boolean isMergeDue(
             Desired wanted, ActualReplica replicas, List<ReplicaId> members, ReplicaStatus status) {
         return wanted.merge().isPresent()
@@ -259,8 +262,12 @@ public final class ReplicaPlanner {
         return null;
     }
 
-    /// A silent member only enlarges the quorum, provided that a majority of the desired members
-    /// has caught up. A responsive one stays until all have, or a quorum of the present members.
+    /// Whether an unwanted member may be removed now. It always may once all desired members have
+    /// caught up.
+    ///
+    /// A silent member may go as soon as a majority of the desired members has caught up, because
+    /// it enlarges the quorum without contributing to it. A responsive member does contribute, so
+    /// it stays until the desired members that have caught up are a majority of the present group.
     private boolean isRemovable(ReplicaId member, List<ReplicaId> wanted, ReplicaStatus status) {
         long caughtUp =
                 wanted.stream()

@@ -66,8 +66,9 @@ final class FeedBatch {
         return true;
     }
 
-    /// A batch that reaches the end of the log moves on to the partition's version. Other replicas
-    /// can then delete delivered records that this one has deleted already.
+    /// The position after this batch. At the end of the log, that is the partition's version and
+    /// not just the last record read. Other replicas may still have later records that were
+    /// delivered and deleted here, and can delete them only once the position has passed them.
     private Bytes nextPosition() {
         Bytes read = last == null ? progress.changes() : ChangeRecord.position(last).successor();
         Bytes present = ChangeRecord.position(fed.state().hybridTime());

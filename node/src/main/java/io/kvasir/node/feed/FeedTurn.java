@@ -82,14 +82,17 @@ final class FeedTurn {
     CompletableFuture<Next> changes() {
         FeedBatch batch = FeedBatch.ofChanges(fed, progress);
         feed.lag.setBehindSince(part, batch.behindSinceMs());
-        // A rewound position moves on even without records, so that all replicas can delete theirs.
+        // An empty position means that the feed was rewound to the start of the log. It must
+        // advance even if there are no records here, or replicas that still have old records could
+        // never delete them.
         if (batch.records() > 0 || progress.changes().isEmpty()) {
             return feed.delayMs > 0 && batch.behindSinceMs() > 0
                     ? deliverLate(batch)
                     : deliver(batch);
         }
         advanceWatermark(batch);
-        // A slow part must reach the others to rejoin them. They stay where they are, or each
+        // There is nothing to deliver. A slow part still advances its position, because it must
+        // catch up with the rest of the index to rejoin it. The rest keeps its position, or each
         // write to another table of the partition would cause a checkpoint.
         FeedProgress reached = part == null ? progress : batch.progress();
         if (progress.backfillFrom().isPresent()) {
@@ -221,7 +224,8 @@ final class FeedTurn {
                 !isWholeIndexSlow && feed.slow.add(late, progress, behindSinceMs, now());
         if (!isIsolated && worst(results) != StepResult.ACCEPTED) {
             if (!isWholeIndexSlow) {
-                // Partitions have merged with slow ones, which a new session sorts out.
+                // A late partition could not become a slow part, because there are too many, or it
+                // has merged with one. A new session starts again without slow parts.
                 session.end();
             }
             return Next.BACK_OFF;

@@ -131,7 +131,8 @@ public final class IndexFeeder implements IndexBarriers {
         return replicas.get(replica.partition()) != replica;
     }
 
-    /// Schedules a turn, because none has run if the latest change affected no index.
+    /// Wakes the feed if its watermark is behind the required version. A write that affects no
+    /// index starts no turn, so the watermark might otherwise never reach that version.
     @Override
     public synchronized CompletableFuture<Boolean> pass(
             Replica leader, Requirement wanted, long nanosMax) {
@@ -150,7 +151,8 @@ public final class IndexFeeder implements IndexBarriers {
         long last = measuredNanos.get();
         if (now - last >= MEASURED_EVERY_NANOS && measuredNanos.compareAndSet(last, now)) {
             long quota = logBytesMax.getAsLong();
-            // The first size is an upper bound that visits no table.
+            // Check the size of all change records first. It is a cheap upper bound, whereas
+            // measuring the unconsumed ones visits every table.
             logIsFull =
                     quota > 0
                             && bytes(_ -> List.of(Space.CHANGE.all())) > quota
@@ -250,7 +252,8 @@ public final class IndexFeeder implements IndexBarriers {
         }
     }
 
-    /// Keeps an earlier timer, because the turn that it starts sets the next one.
+    /// Sets a task's timer, unless it has an earlier one. The turn that the earlier timer starts
+    /// sets the next timer itself.
     private void wakeAt(Task task, long nanos) {
         if (task.timerNanos.isEmpty() || nanos - task.timerNanos.getAsLong() < 0) {
             task.timerNanos = OptionalLong.of(nanos);
@@ -337,7 +340,8 @@ public final class IndexFeeder implements IndexBarriers {
         }
     }
 
-    /// A turn may have missed what woke its feed meanwhile, and nothing would wake it again.
+    /// Lets a task wait or end, unless it was woken during its turn. It then gets another turn,
+    /// because the last one may have missed the change, and nothing would wake it again.
     private void unlessWoken(Task task, Runnable action) {
         if (task.wokenAgain) {
             enqueue(task);

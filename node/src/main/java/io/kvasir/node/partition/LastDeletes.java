@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// deletions of others to stop. Only the overall latest time is persisted; after a restart it
 /// applies to every item.
 public final class LastDeletes {
-    /// At 5,000 deletions per second, each item appears to be deleted five times per second.
+    /// Items in one slot share a bound. At 5,000 deletions per second, each slot's bound advances
+    /// about five times per second, as if each of its items had been deleted that often.
     private static final int SLOTS = 1 << 10;
 
     private static final int MIX = 0x9E3779B9;

@@ -55,8 +55,9 @@ public record PartitionState(
     public static final Bytes MERGE = meta("merge");
     public static final Bytes SCRUB = meta("scrub");
 
-    /// A child's log continues from its parent's index in this term. Lower terms have no leader,
-    /// and a higher one could exceed the first leader's term.
+    /// The Raft term of a new partition's first position, such as the index at which a split's
+    /// child continues its parent's log. It must be 1: no leader has a lower term, and a higher one
+    /// could exceed the term of the partition's first leader.
     private static final long SEED_TERM = 1;
 
     private static final LogPosition INITIAL_POSITION = new LogPosition(SEED_TERM, 1);
@@ -306,8 +307,9 @@ public record PartitionState(
         return key.equals(MERGE) ? in((Merging) null) : this;
     }
 
-    /// If the leader timestamped the split, or the partition has counts or rules, no server that
-    /// reads only the first format remains.
+    /// Returns the time to store in a split's manifest, or 0 to keep the manifest in its first
+    /// format, which has no time. A time is stored only if all servers can read the newer format.
+    /// That is certain if the leader timestamped the split, or the partition has counts or rules.
     private long timeOf(SplitManifest split, Entry entry) {
         return split.bornAt() != 0 || tables.counted() || !tables.rules().isEmpty()
                 ? Math.max(hybridTime(), entry.hybridTime())

@@ -82,7 +82,8 @@ public final class ClusterClock {
         } else {
             known = before.at(now);
             if (clusterMs <= known && known <= latest) {
-                // A new sample would drop the fraction of a millisecond, at every report.
+                // Keep the old sample. Samples hold whole milliseconds, so replacing it at every
+                // report would lose a fraction each time, and make the clock run slow.
                 return;
             }
         }

@@ -167,7 +167,8 @@ final class EntryComposer {
         chain.add(lastNumber + 1, state, mutations);
         if (system.command().isExclusive()) {
             chain.block();
-            // After a split or a seal, locks are released in another partition.
+            // Evaluate the operations that wait for locks again. After a split or a seal, their
+            // locks may be released in another partition, which would not wake them.
             queue.unparkAll();
         }
         return true;
@@ -236,7 +237,8 @@ final class EntryComposer {
                     evaluate(operation, version, chain, state, chain.cachedView(state, misses));
             chain.addCountingMisses(state, evaluation.mutations(), misses);
         } catch (RuntimeException e) {
-            // With misses, the evaluation saw a state that may be impossible.
+            // Records that were not cached appeared absent, so the evaluation may have failed on a
+            // state that cannot really occur. It is repeated once they are loaded.
             if (misses.isEmpty()) {
                 throw e;
             }

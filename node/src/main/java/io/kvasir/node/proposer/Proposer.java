@@ -405,8 +405,8 @@ public final class Proposer {
         try {
             EntryInvariants.check(inFlight, others);
         } catch (Invariant.Violation violation) {
-            // The entry is in no log. Ending the process would not help: the next leader would
-            // evaluate the same work.
+            // Reject the entry and continue: it was never appended, so it has done no harm. Ending
+            // the process would not help, because the next leader would evaluate the same work.
             partition.report(violation);
             onResolved(inFlight, new AppendResult.Rejected("its entry violates an invariant"));
             return;

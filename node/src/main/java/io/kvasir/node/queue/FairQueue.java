@@ -126,7 +126,8 @@ public final class FairQueue<T> {
     /// item must be rejected.
     private @Nullable Lane<T> longerThan(int key) {
         Lane<T> own = lanes.get(key);
-        // With the new item counted, so that two equal lanes do not displace each other in turn.
+        // Count the new item in its own lane. Otherwise two lanes of nearly equal length would keep
+        // displacing each other's items.
         int length = key == PROTECTED ? 0 : own == null ? 1 : own.items.size() + 1;
         if (length > capacity / 2) {
             return null;

@@ -84,7 +84,8 @@ final class ChangeLogEnds {
         return end.readers.until(
                 () -> {
                     PartitionState now = state.get();
-                    // A merge copies in records that are ahead of this partition.
+                    // Cap at the partition's version: a merge copies in records with higher
+                    // versions, which are not readable yet.
                     return Math.min(end.version.get(), now.hybridTime()) > version
                             || !now.epoch().equals(before.epoch())
                             || now.isSealed()

@@ -93,7 +93,8 @@ public final class ChangeLogQuota {
             measured.keySet().retainAll(new HashSet<>(replicas));
             replicas.forEach(replica -> measure(replica, ChangeLogSizes::update));
             if (total() > limit()) {
-                // Nothing is discarded because of an old measurement.
+                // Measure again first, so that no changes are discarded because of an outdated
+                // size.
                 replicas.forEach(replica -> measure(replica, ChangeLogSizes::refresh));
             }
             bytes = total();

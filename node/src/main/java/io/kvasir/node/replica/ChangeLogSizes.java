@@ -74,7 +74,8 @@ final class ChangeLogSizes {
     void update() {
         DueQueue<KeyspaceId> current = replica.dueTables(TRIGGER);
         if (current != due) {
-            // A new queue lacks the tables whose rules are gone.
+            // A new queue starts with only the tables that have rules. Add the logs measured
+            // before, or those of tables whose rules are gone would keep their old size.
             logs.keySet().forEach(table -> current.schedule(table, DueQueue.NOW));
             due = current;
         }
@@ -125,8 +126,9 @@ final class ChangeLogSizes {
         return isMixed ? DueQueue.NOW : round + (round - since);
     }
 
-    /// The first version that counts in a log with copies of another partition's changes. Counting
-    /// them in both would discard changes that fit, which only a filling disk justifies.
+    /// The first version to count in a log that also has copies of another partition's changes, as
+    /// after a split or during a merge. Counting the copies in both partitions would overstate the
+    /// total, and discard changes that fit the quota. They count only when disk space is short.
     private long firstCounted(PartitionState state) {
         if (isDiskShort.getAsBoolean()) {
             return 0;

@@ -59,8 +59,8 @@ public final class ChangeRingPool {
         return Optional.of(ring);
     }
 
-    /// A ring grows if it was overrun for some cache. A quarter of the memory is kept for new
-    /// rings.
+    /// A ring grows if it has overwritten changes before some cache had listed them. Growth stops
+    /// at three quarters of the memory limit, to leave space for new rings.
     private boolean mayGrow(ChangeRing ring) {
         return ring.wasOverrun()
                 && ring.capacity() < CAPACITY_MAX

@@ -26,7 +26,9 @@ public final class ChangeRings {
     /// Starts to record a keyspace's changes. Nobody may poll the ring before this returns.
     void attach(KeyspaceId keyspace, ChangeRing ring) {
         rings.put(keyspace.value(), ring);
-        // In this order, a concurrent entry is either recorded or below the floor.
+        // Register the ring before reading the index. An entry that is applied concurrently is then
+        // either recorded, or at or below the index up to which the ring reports changes as
+        // missing.
         ring.forgetUpTo(visibleIndex.getAsLong());
     }
 

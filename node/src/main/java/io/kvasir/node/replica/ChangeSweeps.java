@@ -52,10 +52,11 @@ final class ChangeSweeps {
             known.ends.remove(table);
             return true;
         }
-        // Not from the beginning: it would go through all that was removed before.
+        // Resume where the last sweep ended. Seeking from the start of the log would step over all
+        // records that were deleted before.
         Bytes end = Objects.requireNonNull(consumed.end());
         Bytes before = known.ends.getOrDefault(table, consumed.start());
-        // A new index has consumed nothing yet.
+        // The consumed range can shrink, because a new index has consumed nothing yet.
         Bytes from = before.compareTo(end) > 0 ? consumed.start() : before;
         if (from.compareTo(end) < 0) {
             KeyRange rest = new KeyRange(from, end);

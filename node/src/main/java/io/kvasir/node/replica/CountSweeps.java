@@ -161,7 +161,8 @@ final class CountSweeps {
         }
         Optional<Recount> found = look(replica, keyspace, task::pause);
         long endedNanos = nanos.getAsLong();
-        // After an abandoned scan of a large table, the full pause would take hours.
+        // The pause is a multiple of the scan's duration. An abandoned scan gets only the minimum,
+        // or a large table would wait hours for its next attempt.
         long tookNanos = found.isPresent() ? endedNanos - begunNanos : 0;
         long nextNanos = endedNanos + Math.max(PAUSE_MIN_NANOS, PAUSE_OF_TABLE * tookNanos);
         due.put(table, nextNanos);
@@ -232,8 +233,8 @@ final class CountSweeps {
             items++;
             bytes += StoredItem.sizeBytes(value);
             indexes = indexes.plus(LocalIndexSizes.of(state.tables(), key, value));
-            // A scan keeps the files of a removed replica on the disk, and a split voids its
-            // result.
+            // Give up if the replica no longer leads: it may have been removed, and the scan would
+            // keep its files on the disk. A new epoch would void the result.
             abandoned =
                     !replica.leadership().ready()
                             || !replica.state().epoch().equals(state.epoch())

@@ -154,8 +154,9 @@ record DamagedReplica(PartitionId partition, Optional<StoreSalvage> store, LogSa
                     source.read(
                             KeyRange.ALL,
                             (key, value, current) -> {
-                                // A lock that was released would apply its write again, and a
-                                // lifted seal would void the log's entries.
+                                // Skip locks and the merge record if a later deletion of them may
+                                // be unreadable. A revived lock would apply its write again, and a
+                                // revived seal would make the replica ignore the log's entries.
                                 if (current
                                         || !(Space.TXN.holds(key)
                                                 || key.equals(PartitionState.MERGE))) {

@@ -97,7 +97,8 @@ final class LocalIndexBackfill {
         return items >= ITEMS_PER_ENTRY_MAX || bytes >= ENTRY_BYTES_MAX;
     }
 
-    /// The sizes of the indexes lack the backfilled items, so the table is counted again.
+    /// Marks the local indexes as active. It also requests a recount of the table, because the
+    /// stored sizes of the indexes lack the backfilled items.
     private List<Mutation> finish(PartitionState state, Function<Bytes, @Nullable Bytes> view) {
         List<Mutation> mutations = new ArrayList<>(Counts.invalidate(state, table, view));
         mutations.add(

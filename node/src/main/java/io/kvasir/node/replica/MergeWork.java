@@ -178,7 +178,8 @@ public final class MergeWork {
         boolean run() throws IOException {
             long begunNanos = System.nanoTime();
             requireFewNotes();
-            // Before this attempt raises the version, which would hide a position that is ahead.
+            // Rewind the feed positions that are ahead of the partition's version. This must come
+            // first: the merge raises the version, and such a position would then look valid.
             for (KeyspaceId table : KeyRanges.sharedTables(left.state().range())) {
                 log((state, _, view) -> IndexFeeds.rewind(state, table, view));
             }
@@ -214,8 +215,9 @@ public final class MergeWork {
             return true;
         }
 
-        /// Replicas may have to scan all these records while applying the first entry, which would
-        /// stall other partitions.
+        /// Rejects the merge if this store has too many records that could be [StrayEntries] of the
+        /// neighbour's range. Replicas may have to scan them all while applying the merge's first
+        /// entry, which would stall other partitions.
         private void requireFewNotes() throws TooLargeException {
             long bytes =
                     StrayEntries.places(task.right().range()).stream()
@@ -265,7 +267,8 @@ public final class MergeWork {
             return copy;
         }
 
-        /// Otherwise the neighbour would be sealed for a last entry that is too large for the log.
+        /// Rejects the merge if its last entry, which carries the tables' rules, would be too large
+        /// for the log. Otherwise the neighbour would be sealed for a merge that cannot commit.
         private void requireFewTables(PartitionState right) throws TooLargeException {
             if (!Merges.fitsOneEntry(left.state(), right)) {
                 throw new TooLargeException(

@@ -316,7 +316,8 @@ final class PartitionStateMachine implements StateMachine {
                 scrubListener.accept(value);
             }
             take(transition);
-            // Not earlier: a split's child could be seeded from a store that still lists the split.
+            // Clear the neighbour's range only after the entry is stored. Until then the store may
+            // list a pending split of that range, whose child would be seeded from incomplete data.
             neighbour.ifPresent(range -> StraySweeps.clear(store, range));
             dueTables.applied(before, transition.state(), transition.mutations());
             split = !transition.state().splits().equals(before.splits());

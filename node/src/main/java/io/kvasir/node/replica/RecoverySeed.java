@@ -79,14 +79,16 @@ public record RecoverySeed(
         PartitionState seeded = state(store);
         rules.forEach(
                 (table, assigned) -> store.write(Maintenance.setRules(seeded, table, assigned)));
-        // Archives and other regions may have changes that are lost here. A gap makes them rescan.
+        // Archives and other regions may have received changes that the survivor lacks. Restarting
+        // the change logs shows their readers a gap, which makes them scan the table again.
         store.write(LogTrims.restart(state(store), version));
         store.flush().join();
         return store;
     }
 
-    /// Applies the whole log: a follower learns late, and after a restart not at all, which entries
-    /// were acknowledged.
+    /// Copies the survivor's store and applies its whole log, including entries that it does not
+    /// know to be committed. Those may have been acknowledged to clients: a follower learns of
+    /// commits late, and not at all if it has restarted without a leader.
     private PartitionStore copy(NodeStore stores, @Nullable Replica source) throws IOException {
         if (source == null) {
             throw new IOException("the surviving replica is not running");

@@ -80,7 +80,9 @@ public final class ReplicaStorage {
         }
     }
 
-    /// Whether a seeded store is left over shows only when its split or recovery is repeated.
+    /// Whether a store without a log is left over from an interrupted creation or removal. A store
+    /// that a split or a recovery has seeded is kept: it looks like that of a replica that has lost
+    /// its log, and the difference shows only when that split or recovery is repeated.
     private boolean isLeftover(PartitionId partition) {
         try {
             PartitionState state =
@@ -102,8 +104,9 @@ public final class ReplicaStorage {
                 return false;
             }
             if (machine.durablePosition().index() == 0 && wasRemoved(partition)) {
-                // It has acknowledged nothing, and an older build may have started it without a
-                // tombstone.
+                // Drop this empty replica of a partition that was on this disk before, so that it
+                // joins again. An older build may have started it without the tombstone of its
+                // predecessor. Nothing is lost, because it has acknowledged no entry.
                 LOG.info("partition {} is still empty and will rejoin its group", partition);
                 server.remove(group(partition));
                 stores.drop(partition);

@@ -98,7 +98,8 @@ public final class Salvager {
         report.setPartition(partition.value()).setDamage(report.getDamage());
         Replica running = replicas.get(partition);
         if (running != null) {
-            // It has kept replicating since the survey.
+            // A running replica has kept replicating since the survey, so report its current
+            // position.
             PartitionState state = running.state();
             LogPosition last = running.log().lastPosition();
             report.setEpoch(state.epoch().value()).setRange(ClusterCodec.toWire(state.range()));

@@ -110,8 +110,8 @@ final class SplitWork {
         }
         store.write(Splits.seed(copied, found));
         store.flush().join();
-        // The parent's files are this store's too: without this it is as large until all of them
-        // have been compacted.
+        // The child's store shares all of the parent's files. Drop those outside its range now, or
+        // it would stay as large as the parent until compactions have rewritten them.
         KeyRanges.beyond(found.range()).forEach(each -> store.reclaim(Splits.items(each)));
         StrayEntries.ofForeignTables(found.range()).forEach(store::reclaim);
         steps.reached(Step.SEEDED, parent.partition());

@@ -38,8 +38,9 @@ record StepDown(ReplicatedLog log, Timers timers) {
         var _ =
                 toAny(successors)
                         .thenAccept(done -> {
-                            // A membership change prevents transfers, and may wait for a snapshot
-                            // from here.
+                            // Resign if the transfer failed while a member is joining. Raft rejects
+                            // transfers during a membership change, and that change may be waiting
+                            // for a snapshot that this replica cannot send.
                             if (!done
                                     && !successors.isEmpty()
                                     && status.followers().values().stream()

@@ -39,8 +39,8 @@ final class StrayPass {
     private final long sliceBytes;
     private final Deque<Place> places = new ArrayDeque<>();
 
-    /// Slices whose compaction was rejected. They delay no deletion, which may free the space that
-    /// they lack.
+    /// Slices whose compaction was rejected, as for lack of disk space. They are retried only after
+    /// all other slices, whose deletions may free that space.
     private final Deque<KeyRange> uncompacted = new ArrayDeque<>();
 
     /// A range of store keys that remains to be cleaned.
@@ -65,7 +65,8 @@ final class StrayPass {
         }
     }
 
-    /// A merge keeps these records if only one side had dropped the table.
+    /// Adds the records in a space that belong to dropped tables. They remain after a merge in
+    /// which only one side had dropped the table.
     private void addDroppedTables(Space space) {
         KeyRange rest = state.droppedKeyspaces().isEmpty() ? null : space.all();
         while (rest != null) {
@@ -97,7 +98,8 @@ final class StrayPass {
         if (slice == null) {
             return false;
         }
-        // Also without deletions: a pass that a crash interrupted may have made them.
+        // Compact even if this step deleted nothing: an earlier pass may have deleted the records
+        // and crashed before it freed their space.
         boolean isCompact =
                 replica.store().storedBytes(slice) < COMPACTED_BYTES_MIN
                         || compactor.compact(replica.partition(), slice);

@@ -67,7 +67,8 @@ final class StraySweeps {
         return found;
     }
 
-    /// Rarely true, because a sweep has usually run since the last split.
+    /// Whether the store may contain strays. That is rare, because a sweep has usually cleaned it
+    /// since the last split.
     static boolean mayHoldAny(PartitionStore store, PartitionState state) {
         return !StrayEntries.mayGo(state) || !StrayEntries.isClean(store, state);
     }

@@ -141,7 +141,8 @@ final class TtlSweeps {
     private CompletableFuture<Boolean> expire(Replica replica, long nowSeconds) {
         TtlSweep known = replica.state().tables().sweep();
         if (!revisited.contains(replica.partition())) {
-            // Earlier releases could end a sweep without one table's records.
+            // First sweep the completed steps of all tables once more. Earlier releases could
+            // record a sweep as complete although they had skipped one table's records.
             Deque<KeyspaceId> all = new ArrayDeque<>();
             replica.state().tables().rules().keySet().forEach(id -> all.add(new KeyspaceId(id)));
             return then(
@@ -190,7 +191,8 @@ final class TtlSweeps {
         TtlSweep sweep = replica.state().tables().sweep();
         DueQueue<KeyspaceId> queue = replica.dueTables(EXPIRY);
         List<KeyspaceId> tables = queue.takeDue(sweep.open());
-        // However this sweep ends, the next one looks up their remaining records.
+        // Keep the tables due, so that the next sweep looks up their remaining records even if this
+        // one fails.
         tables.forEach(table -> queue.schedule(table, DueQueue.NOW));
         return delete(replica, sweep, nowSeconds, new ArrayDeque<>(tables), Bytes.EMPTY);
     }

@@ -112,7 +112,8 @@ record LedScrub(Replica leader, ScrubRecord record, ScrubOrder order, long nowMs
                     ? next.setLast(last.setResult(Result.CONSISTENT))
                     : next.setRunning(true);
         } else if (last.getSuspectsCount() == 0) {
-            // Missing replicas are no reason to end an alarm.
+            // Some replicas did not report. That must not replace an earlier NO_MAJORITY, whose
+            // alarm stays until a scrub has a real verdict.
             return record.getLast().getResult() == Result.NO_MAJORITY
                     ? next.setLast(record.getLast().toBuilder().setFinishedMs(nowMs))
                     : next.setLast(last.setResult(Result.INCOMPLETE));

@@ -89,7 +89,8 @@ public final class Scrubber {
                 store.close();
             }
         } else if (record.getLast().getResult() == Result.REBUILDING
-                // By digest, not by name: its replacement on this node may replay the entry.
+                // Decide by this replica's own result, and not by the suspects that the record
+                // names. A rebuilt replica on the same node may replay this entry.
                 && (own.getState() == State.CORRUPT
                         || (own.getState() == State.INTACT
                                 && own.getDigest() != record.getDigest()))) {

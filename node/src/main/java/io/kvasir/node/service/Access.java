@@ -201,8 +201,9 @@ final class Access {
         }
         long least = request.getAppliedIndexMin();
         long arrivalNanos = nanos.getAsLong();
-        // The setting staleness-max can be shorter than a ReadIndex takes. One that began after the
-        // read arrived must then be enough, as it is for a strong read.
+        // The setting staleness-max can be shorter than a ReadIndex takes, and then no read could
+        // meet it. So the default bound is at least the time since the read arrived: a ReadIndex
+        // that began after that is enough, as it is for a strong read.
         LongUnaryOperator bound =
                 request.getStalenessMaxMs() > 0
                         ? _ -> TimeUnit.MILLISECONDS.toNanos(request.getStalenessMaxMs())

@@ -106,8 +106,10 @@ final class BulkRequests {
 
     private record Paced<T>(BackgroundPacer.Task task, T result) {}
 
-    /// Reads the store on the disk pool, and pauses. The store changes before the state does, so
-    /// the state must catch up before it can show that the read saw no dropped table.
+    /// Reads the store on the disk pool, and then pauses as the pacer demands. It also waits until
+    /// the replica's state includes every entry that the read may have seen. The store changes
+    /// before the state does, so only then can the state show whether the table was dropped during
+    /// the read.
     private <T> CompletableFuture<T> read(
             Target target, Priority priority, IncomingCall caller, Supplier<T> read) {
         Replica replica = target.replica;
@@ -279,7 +281,8 @@ final class BulkRequests {
                 .thenApply(WatchLogsResponse.Builder::build);
     }
 
-    /// Reads the logs after the entry, so that writes do not wait for it.
+    /// Takes a cut with one exclusive entry, and then checks which tables' logs are idle. The logs
+    /// are read after that entry, and not during its evaluation, which blocks all writes.
     private CompletableFuture<WatchLogsResponse.Builder> cutIdle(
             Target target, Map<KeyspaceId, Long> positions, IncomingCall caller) {
         requireReady(target);

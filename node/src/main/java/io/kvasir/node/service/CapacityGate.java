@@ -116,8 +116,9 @@ final class CapacityGate {
         if (open.isEmpty()) {
             throw new RejectedException(end(tickets, 0).orElseThrow());
         }
-        // This caller would mistake a throttled key for a missing item, and rejecting the request
-        // would throttle its other tables.
+        // Admit the throttled keys after all. This caller does not understand errors for single
+        // keys, and would mistake a throttled key for a missing item. Rejecting the whole request
+        // instead would throttle its other tables too.
         for (int i = 0; i < keys.size(); i++) {
             if (tickets.get(i).isThrottled()) {
                 tickets.set(i, meter(keys.get(i)).read(units, true).forItem(keys.get(i)));

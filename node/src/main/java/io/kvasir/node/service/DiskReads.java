@@ -84,7 +84,8 @@ public final class DiskReads {
         if (rejected.isEmpty()) {
             schedule(pool);
         } else {
-            // A displaced read leaves its task to the new one.
+            // No task is added. Either the new read was rejected, or it displaced a queued read,
+            // whose task is already in the pool.
             rejected.forEach(each -> each.result().completeExceptionally(full(each.keyspace())));
         }
         return queued.result();

@@ -40,7 +40,8 @@ final class FeedBarrier {
         List<KeyRange> items = List.of(ClusterCodec.range(request.getStart(), request.getEnd()));
         Replica hosted = replicas.get(new PartitionId(request.getPartition().getId()));
         if (hosted != null && !hosted.state().range().overlaps(items.getFirst())) {
-            // Sessions also name partitions of other tables. In this epoch it holds no such item.
+            // A caller's session also names partitions of other tables. If the epoch matches, this
+            // partition holds none of the requested items, so there is nothing to wait for.
             return access.replica(request.getPartition(), List.of(), caller)
                     .thenApply(_ -> PassFeedResponse.newBuilder().setPassed(true).build());
         }
@@ -91,7 +92,8 @@ final class FeedBarrier {
                 .isEmpty()) {
             throw new RejectedException(ErrorCode.TABLE_NOT_FOUND, "the index was deleted");
         }
-        // A later version was written on another partition and does not apply here.
+        // A version above this partition's was assigned by another partition. This feed might never
+        // reach it, so wait only for what was written here.
         long version = Math.min(requested, state.hybridTime());
         return indexes.pass(
                         replica,

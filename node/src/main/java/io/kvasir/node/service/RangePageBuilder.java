@@ -76,7 +76,8 @@ final class RangePageBuilder {
     /// @return whether the page can take another item
     boolean take(Bytes key, StoredItem item, Bytes at) {
         if (VectorEntry.is(item.attributes())) {
-            // Older routers and direct clients take a vector index for an ordinary one.
+            // The node must check this, because older routers and direct clients mistake a vector
+            // index for an ordinary one.
             throw new InvalidArgumentException("a vector index cannot be queried or scanned");
         }
         boolean decodes = hasExpression || !entryAttributes.isEmpty();

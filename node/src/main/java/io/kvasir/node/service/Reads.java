@@ -123,7 +123,8 @@ final class Reads {
     private Optional<ReadResponse.Builder> itemsAndLocks(
             ReadRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
         RangeRead read = request.getRange();
-        // An index page needs all locks: an item's position is unknown until its transaction ends.
+        // A page of a local index needs all locks in the range, and not just those up to its end: a
+        // locked item's place in the index is unknown until its transaction ends.
         if (!request.hasRange() || read.hasLocalIndex()) {
             // Locks first: an item read after its lock was released reflects that transaction.
             return Locks.within(replica, ranges, tier)

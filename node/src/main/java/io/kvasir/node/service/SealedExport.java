@@ -64,7 +64,8 @@ final class SealedExport implements AutoCloseable {
                 try {
                     isSent = export(replica, request, receiver, send);
                 } finally {
-                    // Before completing: the receiver requests the sealed snapshot immediately.
+                    // Free the exporter before completing the call. The receiver then requests the
+                    // sealed snapshot at once, and would be rejected as busy.
                     busy.set(false);
                 }
                 if (isSent && !receiver.isCancelled()) {

@@ -252,7 +252,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         Deadline deadline =
                 Deadline.after(request.getTimeoutMicros(), TimeUnit.MICROSECONDS, ticker);
         IncomingCall caller = new IncomingCall(deadline, thread, nanos);
-        // Otherwise a job would yield to its own checkpoints.
+        // The pacer slows jobs down when clients' requests are slow. Requests to the job table do
+        // not count as such, or a job would slow down because of its own checkpoints.
         if (!meters.isOfJobs(RequestKeyspaces.of(request))) {
             reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
         }

@@ -203,7 +203,8 @@ final class TokenSweep {
             if (expiresAtMs <= horizonMs) {
                 expired.add(key);
             } else {
-                // Records from months of history must not take a bucket each.
+                // Schedule overdue records for now. By their own expiry times, months of old
+                // records would each take a bucket of the schedule.
                 var _ = track(key, value, Math.max(expiresAtMs, nowMs));
             }
             bytes += value.length();

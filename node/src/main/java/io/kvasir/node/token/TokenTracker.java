@@ -60,14 +60,18 @@ public final class TokenTracker {
             }
             return expiresAtMs;
         } catch (CorruptionException e) {
-            // It must not stop the log. The record's readers quarantine the replica.
+            // A corrupt record must not stop the replica from applying its log. It counts as never
+            // expiring, and the next read of it quarantines the replica.
             return Long.MAX_VALUE;
         }
     }
 
-    /// The highest expiry time of the records that may be deleted. Records in flight have not
-    /// arrived yet: the leader's clock protects its own, and only a merge brings others. A split's
-    /// child must find the same records on every node.
+    /// The highest expiry time of the records that may be deleted.
+    ///
+    /// `arrivals` covers only records that were applied. Those still in flight are protected by the
+    /// leader's clock, which dated them. A merge brings in records that another clock dated, so
+    /// nothing is deleted during one. Nor is anything deleted while a split is pending, because its
+    /// child must start with the same records on every node.
     private long horizonMs(PartitionState state, long leaderMs) {
         return state.merging().isPresent() || !state.pendingSplits().isEmpty()
                 ? Long.MIN_VALUE

@@ -16,9 +16,12 @@ import io.kvasir.proto.internal.v1.LogRule;
 import io.kvasir.proto.internal.v1.WriteMode;
 import java.util.List;
 
-/// The cuts of a change log. Later writes and locks get versions above the partition's, and a
-/// transaction commits above its locks. So nothing can commit any more at or below the lower of the
-/// partition's version and its oldest lock.
+/// The cuts of a change log. A cut is a version at or below which no further change can commit, so
+/// a reader that has read up to it has missed nothing.
+///
+/// Later writes and locks get versions above the partition's current one, and a transaction commits
+/// above the versions of its locks. The cut is therefore limited by the partition's version and by
+/// its oldest lock, whichever is lower.
 public final class Cuts {
     /// An exclusive entry with these mutations only advances the partition's version.
     public static final List<Mutation> ENTRY =

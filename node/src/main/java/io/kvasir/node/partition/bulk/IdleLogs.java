@@ -25,7 +25,8 @@ public final class IdleLogs {
         if (orLock && hasAny(store, Space.TXN.range(GlobalKey.keyspaceRange(table)))) {
             return true;
         }
-        // The replica's state could still lack that entry, so the version comes from the store.
+        // Take the version from the store. The replica's state is published later, and could still
+        // lack an entry that has just released a lock.
         return new ChangeLogReader(store, table, PartitionState.storedVersion(store))
                 .firstVersion(ChangeRecord.position(position + 1))
                 .isPresent();

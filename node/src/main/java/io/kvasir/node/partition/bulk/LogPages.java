@@ -13,7 +13,8 @@ import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.internal.v1.ReadLogResponse;
 
-/// The reader of change log pages. A page ends between two versions, so a version is a position.
+/// The reader of change log pages. A page never ends among the changes of one version, so a version
+/// is enough to say where the next page begins.
 public final class LogPages {
     private static final int BYTES_MAX = 1 << 20;
 

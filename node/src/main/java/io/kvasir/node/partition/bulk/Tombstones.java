@@ -96,7 +96,8 @@ public final class Tombstones {
             PartitionState state, List<Bytes> keys, Function<Bytes, @Nullable Bytes> view) {
         List<Mutation> mutations = new ArrayList<>();
         for (Bytes key : keys) {
-            // A split's child may still have to be seeded from this store.
+            // Skip keys outside the range. They belong to a split's child, which may still have to
+            // be seeded from this store.
             Bytes value = state.range().contains(Space.inner(key)) ? view.apply(key) : null;
             if (value != null && isObsolete(state.tables(), key, value)) {
                 mutations.add(new Mutation.Delete(key));

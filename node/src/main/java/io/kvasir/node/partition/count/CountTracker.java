@@ -38,8 +38,8 @@ public final class CountTracker {
     private static final int ABSENT = ItemSizes.ABSENT;
     private static final int NOT_KNOWN = ItemSizes.NOT_KNOWN;
 
-    /// At most one in this many blind writes may read from disk. A cache-only lookup is
-    /// inconclusive for about 1% of new keys.
+    /// At most one in this many blind writes may read the previous item's size from disk. Few need
+    /// to: a lookup in the cache alone is inconclusive for only about 1% of new keys.
     private static final int DISK_LOOKUP_COST = 32;
 
     private static final int CREDIT_MAX = 32 * DISK_LOOKUP_COST;

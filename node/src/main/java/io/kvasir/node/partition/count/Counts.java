@@ -141,8 +141,9 @@ public final class Counts {
         if (!right.tables().counted()) {
             return List.of(new Mutation.Delete(KnownTables.countedKey(left.range().start())));
         }
-        // A neighbour that has just begun to count may have items without a record. If the left
-        // side has a record of the same table, no sweep would look for them.
+        // A neighbour that has just begun to count may have items but no count record for them.
+        // Sweeps look only for tables without any record, so if the left side has one for the same
+        // table, those items would never be counted. Mark that record for a recount.
         Bytes at = right.range().start();
         return at.length() >= GlobalKey.KEYSPACE_BYTES && view.apply(Space.COUNT.key(at)) == null
                 ? invalidate(left, GlobalKey.keyspaceOf(at), view)

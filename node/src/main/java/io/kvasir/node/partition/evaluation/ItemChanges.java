@@ -111,7 +111,8 @@ public final class ItemChanges {
         if (!compares && log.isEmpty()) {
             return;
         }
-        // The log alone leaves a blind put blind.
+        // Read the old item only if something needs it. With just a change log that has no old
+        // images, a blind put still needs no read.
         boolean needsOld = compares || expired || log.orElseThrow().getOldImages();
         StoredItem oldItem = needsOld ? stored(key, view.apply(key)) : null;
         StoredItem newItem = stored(key, after);

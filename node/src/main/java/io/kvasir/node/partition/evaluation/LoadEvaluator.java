@@ -45,7 +45,8 @@ final class LoadEvaluator {
         Stamp incoming = load.state().stamp();
         Stamp current = stamp(load.key(), context.view());
         if (current == null) {
-            // This region has had every write up to `settled`, so the item was deleted since.
+            // The key has neither an item nor a tombstone. This region has received every write up
+            // to `settled`, so such a write is a duplicate, whose item has been deleted since.
             return incoming.version() <= region.getSettled() && !Safeguard.SETTLED_CHECK.isOff()
                     ? LoadOutcome.LOAD_DUPLICATE
                     : LoadOutcome.LOAD_APPLIED;

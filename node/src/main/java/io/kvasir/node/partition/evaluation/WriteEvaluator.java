@@ -293,7 +293,8 @@ public final class WriteEvaluator {
                     case ALL_OLD -> before.attributes();
                     case ALL_NEW -> Optional.of(attributes);
                     case UPDATED_OLD -> parts(result.updatedOld(before.named()));
-                    // A removal may have moved an undecoded list element to a touched path.
+                    // Decode the updated item again: removing a list element may have moved one
+                    // that was never decoded to a path that the update touched.
                     case UPDATED_NEW ->
                             parts(
                                     Projection.of(result.touched())
@@ -312,8 +313,9 @@ public final class WriteEvaluator {
     private static Evaluation delete(
             WriteCommand command, EvaluationContext context, Bytes key, Before before) {
         long version = context.version();
-        // In a global table, an earlier put may still be on its way from another region. A hidden
-        // item must go too, or it would return when TTL is disabled.
+        // In two cases, an item that appears absent is deleted anyway. A global table needs the
+        // tombstone, because an earlier put may still be on its way from another region. And an
+        // expired item may be stored but hidden, and would return when TTL is disabled.
         boolean changes =
                 before.exists()
                         || context.isGlobal(command.key())

@@ -88,7 +88,8 @@ public final class UndeliveredChanges {
                         from,
                         Tier.ONCE,
                         (key, value) -> {
-                            // Another index may have an undelivered change before `from`.
+                            // Examine the record only for this index. For another index it need not
+                            // be the first undelivered change, because that may lie before `from`.
                             add(key, value, index::equals);
                             return searched.containsKey(index);
                         });

@@ -27,8 +27,9 @@ import java.util.Optional;
 /// of items outside the partition, or of dropped tables, are never served. Each replica deletes
 /// them independently.
 public final class StrayEntries {
-    /// Names the partition and epoch in which this store was last cleaned. Releases up to 0.4.0
-    /// take any value as a request to delete stray index entries, and keep stray change records.
+    /// The key of the record that names the partition and epoch in which this store was last
+    /// cleaned. Releases up to 0.4.0 read it differently: any value makes them delete stray index
+    /// entries, and they never delete stray change records.
     public static final Bytes MARK = PartitionState.meta("stray-notes");
 
     /// The spaces whose records sort by table, and then by time.

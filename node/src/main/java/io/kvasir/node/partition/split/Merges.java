@@ -123,8 +123,9 @@ public final class Merges {
         for (Mutation record : records) {
             if (record instanceof Mutation.Put(Bytes key, Bytes value)) {
                 bytes += key.length() + value.length();
-                // A token that both sides know is either for the same request, or for two requests
-                // of which one is still detected.
+                // If both partitions have a record of the same client request token, keep the left
+                // one. Either both describe the same request, or the token was reused, and then one
+                // record still detects further reuse.
                 if (TokenKey.isName(key) && view.apply(key) != null) {
                     continue;
                 }
@@ -171,8 +172,10 @@ public final class Merges {
                 && entry.tryAdd(rules(left, right, Map.of()), 0);
     }
 
-    /// The merged partition must hold nothing of a keyspace that either side has dropped. If the
-    /// left side has yet to drop its part, it is told to again.
+    /// Returns the mutations that reconcile the tables that only one side has dropped. If that is
+    /// the left side, the right side's data is deleted. If it is the right side, its drop marker is
+    /// kept only if the left side holds no part of the table. Otherwise the merged partition has no
+    /// marker, so it is assigned the drop again.
     private static List<Mutation> dropped(PartitionState left, PartitionState right) {
         List<Mutation> mutations = new ArrayList<>();
         for (int each : left.droppedKeyspaces()) {

@@ -103,7 +103,8 @@ public final class Splits {
                         peers,
                         LogPosition.NONE,
                         0,
-                        // The first format has no field for the time.
+                        // 0 keeps the manifest in its first format, which has no time, for older
+                        // servers.
                         level.has(Level.TABLE_RULES) ? Math.max(1, state.hybridTime()) : 0,
                         List.of(),
                         new TreeMap<>(),

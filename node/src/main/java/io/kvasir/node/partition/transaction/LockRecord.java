@@ -32,8 +32,8 @@ public record LockRecord(
         record Keep() implements Prepared {}
     }
 
-    /// Returns the absolute difference, so that a lock from a leader whose clock was ahead does not
-    /// look new, and block its item, for that long.
+    /// Returns the lock's age as an absolute difference. A lock taken by a leader whose clock was
+    /// ahead would otherwise look new, and block its item, until this clock had caught up.
     public long ageMs(long nowMs) {
         return Math.abs(nowMs - preparedAtMs);
     }

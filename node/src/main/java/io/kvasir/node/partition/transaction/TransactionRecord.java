@@ -114,8 +114,9 @@ public record TransactionRecord(
         return Math.abs(nowMs - changedAtMs);
     }
 
-    /// When the record is no longer needed: its commit is applied everywhere, and no step that it
-    /// aborts can still be in flight. `Long.MAX_VALUE` until that is foreseeable.
+    /// The time from which the record may be deleted: `VALID_MS` after the transaction was aborted,
+    /// or after all participants applied its commit. By then none of its steps can still be in
+    /// flight. Returns `Long.MAX_VALUE` while neither has happened.
     public long expiresAtMs() {
         return finished || state == State.ABORTED ? changedAtMs + VALID_MS : Long.MAX_VALUE;
     }

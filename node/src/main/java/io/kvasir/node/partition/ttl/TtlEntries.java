@@ -66,7 +66,8 @@ public final class TtlEntries {
                 Math.max(at.getAsLong(), writtenSeconds) + OTHER_REGION_DELAY_SECONDS);
     }
 
-    /// Places the entry after the steps being swept, where it could be missed.
+    /// Returns an item's expiry index entry. It is placed after the steps that are being swept,
+    /// even if the item expires earlier, because the running sweep could miss an entry within them.
     private static Mutation.Put indexEntry(KnownTables tables, Bytes globalKey, long seconds) {
         return TtlKey.indexEntry(
                 Math.max(TtlKey.step(seconds), tables.sweep().open() + 1), globalKey);

@@ -42,7 +42,8 @@ final class BackgroundErrors extends org.rocksdb.Logger {
         if (!survivable && failure == null) {
             failure = cause;
         }
-        // Last, because RocksDB swallows what a logger throws.
+        // Log last. If logging threw, RocksDB would swallow the exception, and the failure would
+        // never be recorded.
         LOG.warn("a flush or compaction failed: {}", error.group(1));
     }
 

@@ -35,7 +35,8 @@ final class BaseLevelSize {
 
     private static final int CHANGE_FACTOR_MIN = 4;
 
-    /// One small file proves little: it may have followed a flush of a full memtable.
+    /// The number of small flushes before the target shrinks. A single one proves little: it may
+    /// hold just the few writes that followed the flush of a full memtable.
     private static final int SMALL_FLUSHES_MIN = 3;
 
     private final long bytesMax;

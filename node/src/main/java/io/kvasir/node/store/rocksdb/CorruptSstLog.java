@@ -40,14 +40,15 @@ final class CorruptSstLog {
         this.file = file;
         this.database = database;
         if (Files.exists(file)) {
-            // The fault may have been in memory, or an operator may have restored the file.
+            // Verify each listed file again, and forget the intact ones. The fault may have been in
+            // memory, or an operator may have restored the file.
             TABLE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
                     .results()
                     .map(MatchResult::group)
                     .filter(table -> !RocksScrub.isIntact(database.resolve(table)))
                     .forEach(tables::add);
-            // Older builds drop the partitions of all listed files. A name lost here is found
-            // again.
+            // Rewrite the list, because an older build would drop the partitions of all files in
+            // it. A failed write is tolerable: a corrupt file whose name is lost is detected again.
             try {
                 Files.write(file, tables);
             } catch (IOException e) {

@@ -18,7 +18,8 @@ import org.rocksdb.Snapshot;
 /// So a key is listed before its put reaches RocksDB and until its deletion has, and a new gap
 /// lists all puts that its scan may have missed.
 final class GapCache {
-    /// A view that misses more puts adds no gaps.
+    /// The most puts that a view tracks after its snapshot was taken. Beyond that it adds no gaps,
+    /// because it could not list all their records.
     static final int MISSED_PUTS_MAX = 4096;
 
     private final List<View> watching = new ArrayList<>();
@@ -54,7 +55,8 @@ final class GapCache {
             next =
                     switch (mutation) {
                         case Mutation.Delete delete -> next.withoutRecord(delete.key());
-                        // It may follow a deletion of its key.
+                        // List the key again: an earlier deletion in this batch may have unlisted
+                        // it.
                         case Mutation.Put put -> next.withRecord(put.key());
                         // The next scan finds that these keys are gone.
                         case Mutation.DeleteRange _ -> next;

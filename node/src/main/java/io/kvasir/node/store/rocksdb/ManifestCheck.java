@@ -56,7 +56,7 @@ final class ManifestCheck {
             }
         }
         if (missing && !unlisted.isEmpty()) {
-            // RocksDB may use their numbers again.
+            // Use a new directory each time, because RocksDB may reuse these file names.
             Path kept =
                     Files.createTempDirectory(
                             Files.createDirectories(database.resolveSibling("unlisted")), null);

@@ -28,7 +28,8 @@ public final class Reclaimer implements Compactor, AutoCloseable {
 
     public Reclaimer(RocksNodeStore stores) {
         this.stores = stores;
-        // Allocates the flag, which a running compaction could not be given later.
+        // RocksJava allocates the cancellation flag when it is first set. It must exist before a
+        // compaction starts, or `close` could not cancel that compaction.
         options.setCanceled(false);
     }
 
@@ -88,7 +89,7 @@ public final class Reclaimer implements Compactor, AutoCloseable {
         try {
             return store.compact(range, options, LEVEL_0_FILES_MAX);
         } catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
-            // RocksJava throws the last for a compaction that does not fit on the disk.
+            // RocksJava throws IllegalArgumentException if the compaction does not fit on the disk.
             LOG.debug("partition {} was not compacted", store.partition(), e);
             return false;
         }

@@ -141,9 +141,13 @@ public final class RocksNodeStore implements NodeStore {
         compactionShare = share;
     }
 
-    /// A compaction that filled the disk would stop the node. RocksDB predicts its output by its
-    /// inputs, which would block that of a large deleted range, so the limit applies only within
-    /// the reserve, and there the [Reclaimer] may use the upper half.
+    /// Limits the size of compactions when the disk is nearly full, because one that filled the
+    /// disk would stop the node.
+    ///
+    /// RocksDB assumes that a compaction's output is as large as its inputs. A limit would
+    /// therefore also block the compaction of a large deleted range, which frees space. So it
+    /// applies only once the free space is below the reserve, or below half of it while the
+    /// [Reclaimer] runs.
     void limitCompactions() {
         long free = disk.freeBytes();
         long reserve = DiskReserve.of(disk.totalBytes()).bytes();
@@ -335,7 +339,7 @@ public final class RocksNodeStore implements NodeStore {
             drop(unused);
         }
         Path directory = staging().resolve(to + ".split");
-        // Writes to the child's range wait until the flush is complete.
+        // Flush at full speed, because writes to the child's range wait for it.
         options.rateLimiter.liftLimit();
         try {
             Files.createDirectories(staging());

@@ -158,8 +158,9 @@ final class RocksOptions implements AutoCloseable {
                         cache);
     }
 
-    /// Postpones compactions while their inputs together exceed a size. RocksDB also fails flushes
-    /// at its space limit, so that limit is out of reach, and only the buffer below it varies.
+    /// Postpones compactions while their inputs together exceed a size. RocksDB's space limit
+    /// cannot be used directly, because reaching it fails flushes too. So that limit is set out of
+    /// reach, and the buffer that compactions must leave below it takes up all but `bytes`.
     void limitCompactions(long bytes) {
         files.setMaxAllowedSpaceUsage(SPACE_BYTES_MAX);
         files.setCompactionBufferSize(SPACE_BYTES_MAX - files.getTotalSize() - bytes);

@@ -366,8 +366,8 @@ final class RocksPartitionStore implements PartitionStore {
                                 .build());
             }
         } catch (RocksDBException e) {
-            // The flush has succeeded, and nothing reads the file of options that a full disk
-            // rejects.
+            // On a full disk, RocksDB cannot save its options file. That is harmless: the flush has
+            // succeeded, and nothing reads that file.
             LOG.debug("cannot save the options of partition {}", partition, e);
         }
     }
@@ -405,7 +405,8 @@ final class RocksPartitionStore implements PartitionStore {
                             range.start().array(),
                             end == null ? new byte[] {(byte) 0xFF} : end.array()),
                     /* includeEnd= */ false);
-            // Dropping a file of tombstones uncovers the records below it.
+            // A dropped file may have held tombstones, so older records in lower levels can
+            // reappear within ranges that are cached as empty.
             generation.gaps().invalidate(range);
         } catch (RocksDBException e) {
             throw failure("reclaim space of", e);

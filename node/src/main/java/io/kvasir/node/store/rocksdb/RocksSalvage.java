@@ -163,7 +163,9 @@ record RocksSalvage(
             sink.accept(key, newestReadable, false);
         }
 
-        /// A lookup avoids most corrupt blocks by its filters, and a seek avoids a corrupt filter.
+        /// Returns a key's current value by a lookup or, if that fails, by a seek. They fail on
+        /// different corruption: a lookup skips most corrupt data blocks by its filters, and a seek
+        /// reads no filter.
         private byte @Nullable [] current(byte[] key) throws RocksDBException {
             try {
                 return database.get(generation.handle(), ofSnapshot, key);

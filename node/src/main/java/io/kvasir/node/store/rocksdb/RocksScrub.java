@@ -64,8 +64,9 @@ final class RocksScrub implements StoreScrub {
         }
     }
 
-    /// A failure counts only without direct I/O, which some file systems lack, or if it proves
-    /// corruption. A file that is no longer there was compacted.
+    /// Verifies a file's checksums. If direct I/O fails for another reason than corruption, this
+    /// retries without it, because some file systems lack it. A failure is ignored if a compaction
+    /// has deleted the file meanwhile.
     private static void verify(Path file, boolean direct) {
         try (Options reading = new Options().setUseDirectReads(direct);
                 SstFileReader reader = new SstFileReader(reading)) {

@@ -78,7 +78,8 @@ final class RocksStagedSnapshot implements StagedSnapshot {
         return next;
     }
 
-    /// A snapshot may borrow from the disk's reserve only what dropping the old store gives back.
+    /// Requires space for one more file beside the disk's reserve. A snapshot may use as much of
+    /// the reserve as dropping the old store will free, but never its last quarter.
     private void requireFreeSpace() throws IOException {
         long free = disk.freeBytes();
         long reserve = DiskReserve.of(disk.totalBytes()).bytes();

@@ -62,8 +62,8 @@ final class SalvageCursor implements AutoCloseable {
         return gaps.isEmpty() ? 0 : Math.max(1, values - read);
     }
 
-    /// Doubts the whole file if the database cannot open it, since its deletions then have no
-    /// effect.
+    /// Records the file's whole key range as a gap if the database cannot open it. The database
+    /// then cannot see the file's deletions, so deleted records in that range may reappear.
     void requireOpens(Options ofDatabase) throws RocksDBException {
         try (SstFileReader trial = new SstFileReader(ofDatabase)) {
             trial.open(path());
@@ -144,7 +144,8 @@ final class SalvageCursor implements AutoCloseable {
         }
     }
 
-    /// A leading 1 preserves the width.
+    /// Converts a key to a number for bisection. A 1 bit is set above its `width` bytes, so that
+    /// leading zero bytes survive the conversion back to a key.
     private static BigInteger number(byte[] key, int width) {
         return new BigInteger(1, Arrays.copyOf(key, width)).setBit(Byte.SIZE * width);
     }
