@@ -126,8 +126,8 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
         return request.hasKeyConditionExpression() ? "Query" : "Scan";
     }
 
-    /// A Deny of `PutItem` holds too, because policies that are older than bulk puts name only
-    /// that.
+    /// Requires the permission of a bulk put, and that no policy denies `PutItem`. Policies written
+    /// before bulk puts existed name only `PutItem`, and must still keep the caller from writing.
     @Override
     public void requirePut(Table table, Item item, WriteOptions options) {
         Permission put = ITEMS.write(on(PUT, table), table, List.of(item), "", options).getFirst();

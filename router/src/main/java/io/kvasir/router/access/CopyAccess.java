@@ -163,7 +163,8 @@ public final class CopyAccess {
         Source live = live(Resource.of(new TableName(from.getTable())));
         Permission permission = Permission.dynamoDb(action, live.table);
         if (live.allowing.isPresent()) {
-            // Resolving makes the table's partitions work, which a denied caller must not cause.
+            // Authorize first: resolving the point in time sends requests to the table's
+            // partitions, which a denied caller must not be able to cause.
             guard.check(permission, live.allowing);
         }
         return archived(permission, backups -> backups.resolve(from, guard.lookup()).getTable())
@@ -197,8 +198,9 @@ public final class CopyAccess {
         return new Source(named, table, table);
     }
 
-    /// Once a table is gone, its archived policy only denies, because an Allow may have been
-    /// revoked since. A later table of the same name has no say.
+    /// Returns the metadata that decides about an archived table: the live table's, if it still
+    /// exists. Once it is gone, its archived policy can only deny, because an Allow may have been
+    /// revoked since. The policy of a later table with the same name is ignored.
     private Source source(Table archived) {
         Source live = live(Resource.of(archived.name()));
         if (live.allowing

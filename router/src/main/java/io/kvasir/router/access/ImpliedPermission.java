@@ -43,7 +43,8 @@ record ImpliedPermission(Permission permission, Need need) {
                                     .distinct()
                                     .flatMap(each -> reads(each, Need.NOT_DENIED));
                     case "kvasir:Replicate" -> reads(resource, Need.NOT_DENIED_TO_USER);
-                    // The boundaries of partitions are keys, and routing needs them whole.
+                    // The map reveals keys, because partition boundaries are keys of items. They
+                    // cannot be redacted, since routing needs them.
                     case "kvasir:WatchMap" ->
                             all(tables).map(each -> items(each, Need.NOT_DENIED_TO_USER));
                     default -> Stream.empty();
@@ -51,7 +52,9 @@ record ImpliedPermission(Permission permission, Need need) {
         return Stream.concat(ofAction, ofSystemTable(permission, tables)).toList();
     }
 
-    /// Dead letters are stream records. Jobs hold the keys at which their scans resume.
+    /// Returns what access to a system table implies for the tables whose data it reveals. The
+    /// table of consumer groups holds dead letters, which are stream records. The job table holds
+    /// the keys at which jobs resume their scans.
     private static Stream<ImpliedPermission> ofSystemTable(
             Permission permission, Supplier<Stream<TableName>> tables) {
         Optional<TableName> table = permission.resource().table();
@@ -64,7 +67,8 @@ record ImpliedPermission(Permission permission, Need need) {
         if (!table.equals(Optional.of(SystemTableNames.GROUPS))) {
             return Stream.empty();
         }
-        // The partition key of an index need not be a group.
+        // A partition key of this table names a group, and thereby its table. That of an index need
+        // not, so a request on an index may reach the records of any table.
         Stream<Resource> sources =
                 permission.reachesAllKeys() || !permission.resource().path().isEmpty()
                         ? all(tables)
@@ -87,7 +91,8 @@ record ImpliedPermission(Permission permission, Need need) {
         }
     }
 
-    /// `table/*` stands for the tables that were deleted.
+    /// Returns all tables except the system tables, and `table/*`. That stands for deleted tables,
+    /// which can no longer be listed, but whose keys and records may remain.
     private static Stream<Resource> all(Supplier<Stream<TableName>> tables) {
         return Stream.concat(
                 Stream.of(Resource.TABLES),

@@ -84,7 +84,9 @@ public record Permission(
         return and(request -> request.requestTags(tags));
     }
 
-    /// For requests that reach any item. An absent key would satisfy `ForAllValues` instead.
+    /// Returns this permission for a request that can reach any item. `dynamodb:LeadingKeys` is set
+    /// to every value, and not left absent, because an absent key satisfies any `ForAllValues`
+    /// condition.
     public Permission onAllKeys() {
         return new Permission(action, resource, partitionKeys, true, conditionKeys)
                 .and(request -> request.every(ConditionKey.LEADING_KEYS));

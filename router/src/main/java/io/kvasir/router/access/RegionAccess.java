@@ -73,8 +73,10 @@ public record RegionAccess(AccessControl control, Set<String> localKeys) {
         return !token.getKeyHash().equals(keyHash(token.getCreator()));
     }
 
-    /// Links a region if the token's creator could still create it, and audits that under the
-    /// creator's name. A local key ends with its machine, whose removal revokes all tokens.
+    /// Links a region if the token's creator could still create the token, and audits that under
+    /// the creator's name. A key from a machine's own `dynamodb-credentials` is not looked up
+    /// again. It is valid as long as its machine is a member, and removing a machine revokes all
+    /// tokens.
     public <T> T redeem(Token token, String region, RemoteEnd source, Supplier<T> link) {
         BulkOwner creator = token.getCreator();
         String key = creator.getAccessKeyId();

@@ -129,7 +129,8 @@ public final class RequestGuard implements Guard {
     /// The caller in the form from which [AccessControl#resume] restores it.
     BulkOwner owner() {
         return BulkOwner.newBuilder()
-                // Callers choose their sessions' names, but not their subjects.
+                // The name includes the identity's claims, such as its subject. A session's name
+                // would not identify the owner, because callers choose it.
                 .setName(
                         user.map(known -> known.name() + known.identity().claims().values())
                                 .orElse(""))
@@ -251,7 +252,8 @@ public final class RequestGuard implements Guard {
                                                                                     index.name())))
                                                             .onAllData())));
         }
-        // A boundary outlives its table.
+        // A partition boundary can be a key of a deleted table, whose name is unknown. Only a
+        // caller who may scan every table sees those.
         boolean ofDeleted =
                 !readable.containsValue(false)
                         && allows(Permission.dynamoDb("Scan", Resource.TABLES).onAllData());
@@ -335,7 +337,9 @@ public final class RequestGuard implements Guard {
                 });
     }
 
-    /// A read without partition keys is a scan.
+    /// Whether a read stays within a granted SELECT. A permission without partition keys stands for
+    /// a scan: such a SELECT covers every read of its resource, and such a read needs such a
+    /// SELECT.
     private static boolean covers(Permission select, Permission read) {
         return select.resource().equals(read.resource())
                 && (select.partitionKeys().isEmpty()
@@ -407,8 +411,8 @@ public final class RequestGuard implements Guard {
     void check(Permission permission, Optional<Table> table) {
         Optional<String> denial = denial(permission, table);
         if (denial.isPresent()) {
-            // The other region's ARN would reveal the table to a user who has no access here
-            // either.
+            // If this region denies the request too, report that denial. The other region's names
+            // the replica's ARN, which would reveal the table to a user without access.
             throw denied(
                     permission,
                     remote.map(Remote::local)
@@ -449,7 +453,8 @@ public final class RequestGuard implements Guard {
 
     private Optional<String> denial(
             Permission permission, Resource.Resolved resource, Optional<Policy> policy) {
-        // A stream's label would reveal that the stream exists.
+        // The message gets the ARN that the request named. The resolved ARN may have a stream's
+        // label, which would reveal that the stream exists.
         return decide(permission, resource, policy)
                 .filter(decision -> !decision.isAllowed())
                 .map(decision ->

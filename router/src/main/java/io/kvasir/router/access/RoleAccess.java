@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 /// The authorization and audit of requests for sessions, on both APIs. Rejections are thrown as
 /// [TokenException], and invalid parameters as [InvalidArgumentException].
 public final class RoleAccess {
-    /// Requests may wait for an issuer, and need no credentials to do so.
+    /// The limit of concurrent token verifications. Each may wait for an issuer's keys, and anyone
+    /// can start one without credentials.
     private static final int VERIFICATIONS_MAX = 256;
 
     private static final Duration REFRESH_CHECK_INTERVAL = Duration.ofSeconds(1);

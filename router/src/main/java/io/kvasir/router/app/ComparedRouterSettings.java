@@ -17,7 +17,8 @@ final class ComparedRouterSettings {
             InspectionService own, RouterConfig config, Set<String> regions, Set<String> keyIds) {
         DynamoDbConfig dynamodb = config.dynamodb();
         Set<String> shared = new TreeSet<>(keyIds);
-        // Each machine has a key for its owner.
+        // Under `kvasir start`, each machine has an `owner-` key of its own, so those rightly
+        // differ.
         shared.removeIf(
                 id -> id.startsWith("owner-") && config.security().overridable().isPresent());
         own.share(

@@ -182,7 +182,7 @@ final class RouterClusterConfig {
                     .warnings(account())
                     .forEach(warning -> LOG.warn("The cluster's {}", warning));
         }
-        // A newer version may be in force already, but only this one is stored.
+        // Report the version in the stored copy, although a newer one may already be in force.
         return state.toBuilder()
                 .setVersion(held.getUsers().getVersion())
                 .setProblem(problem(state))

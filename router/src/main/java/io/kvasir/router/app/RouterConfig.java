@@ -129,7 +129,8 @@ public record RouterConfig(
     }
 
     private static long cacheBytes(Settings settings) {
-        // The default must leave a small heap to requests.
+        // The default is at most a quarter of the heap, so that a small heap has space for
+        // requests.
         long half = Runtime.getRuntime().maxMemory() / 2;
         long bytes = settings.bytes("cache-size", Math.min(CACHE_BYTES_DEFAULT, half / 2));
         if (bytes != 0 && (bytes < ReplyCache.BYTES_MIN || bytes > half)) {

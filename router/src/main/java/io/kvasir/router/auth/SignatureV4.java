@@ -77,7 +77,7 @@ final class SignatureV4 {
         Set<String> names = new HashSet<>();
         for (String name : signed.signedHeaders().split(";", -1)) {
             if (!names.add(name.toLowerCase(Locale.ROOT))) {
-                // Each repetition would hash the header again, however long it is.
+                // Otherwise a small request could make the router hash a long header many times.
                 return rejected(
                         Reason.INVALID_SIGNATURE, "A header is named twice in 'SignedHeaders'.");
             }
@@ -88,7 +88,8 @@ final class SignatureV4 {
                     Reason.INVALID_SIGNATURE,
                     "'Host' must be a 'SignedHeader' in the AWS Authorization.");
         }
-        // The header selects the operation, and many operations accept the same body.
+        // X-Amz-Target selects the operation, and many operations accept the same body. If it were
+        // unsigned, a captured request could be replayed as another operation.
         if (request.header(TARGET) != null && !names.contains(TARGET)) {
             return rejected(
                     Reason.INVALID_SIGNATURE,

@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The read path of a `CachedDataPlane`. Items are stored as bytes.
 final class CachedReads {
-    /// Hits take at most this much of a batch's response, which leaves its limits to the rest.
+    /// The most bytes of a batch's response that come from the cache. The data plane applies its
+    /// size limit only to the other keys, so hits must add little to it.
     private static final long BATCH_HIT_BYTES_MAX = 1L << 20;
 
     private static final int ITEM_BYTES = 48;
@@ -226,7 +227,8 @@ final class CachedReads {
                 : data.batchGet(request, caller);
     }
 
-    /// Hits must not hide that a batch has too many keys, or duplicates.
+    /// Whether the batch has a valid number of keys and no duplicates. An invalid one bypasses the
+    /// cache, so that the data plane sees all its keys and rejects it.
     private static boolean isValid(BatchGet request) {
         List<Map.Entry<TableName, Item>> keys =
                 request.parts().stream()

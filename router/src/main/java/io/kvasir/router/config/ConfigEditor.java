@@ -85,7 +85,8 @@ public record ConfigEditor(
         String text = before.restored(request.getDocument());
         check(before.redacted(), text);
         audit.accept(before.changesTo(text));
-        // With placeholders it is an edit of the stored version, which may be outdated.
+        // A document with placeholders for its secrets is an edit of the stored version, which may
+        // be outdated. So only a complete document may discard the servers' copies.
         boolean discards =
                 request.getDiscardCopies() && !UsersDocument.hasPlaceholders(request.getDocument());
         ConfigChange change =
@@ -106,7 +107,8 @@ public record ConfigEditor(
                             .formatted(bytes, USERS_BYTES_MAX));
         }
         Users users = Users.parse(after);
-        // Only new files are checked, so that one that hangs cannot block the removal of a user.
+        // Check only the token files of new issuers. A check blocks while the file system hangs,
+        // and an existing file must not keep an operator from removing a user.
         List<Issuer> known = issuers(before);
         users.roles().issuers().stream()
                 .filter(issuer -> !known.contains(issuer))

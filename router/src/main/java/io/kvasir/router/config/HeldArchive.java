@@ -60,7 +60,8 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
         return applied.getActive().getArchive();
     }
 
-    /// Throws until a proposal has passed its test, and so is called again every second.
+    /// Applies the active setup, and tests a proposed one in the background. Until that test has
+    /// passed, this throws, so that the caller repeats it every second.
     @Override
     public void accept(Map<String, ByteString> secrets) {
         HeldBackupSetup held = parse(secrets);

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Pings that find the nodes which this router cannot reach, also while it has no requests. They
 /// advance with the router's reports, so a pause of the router counts as one failure at most.
 public final class NodePings {
-    /// A node that responds is pinged for one report in this many, and any other for each.
+    /// A node that responds is pinged once in this many reports. Any other node is pinged with
+    /// each.
     static final int REPORTS_PER_PING = 5;
 
     static final int FAILURES_MIN = 5;

@@ -107,7 +107,8 @@ public final class RouterReports implements Supplier<RouterReport> {
         return report.build();
     }
 
-    /// A table; or the whole router, and an operation.
+    /// Returns what a meter is reported under: its table if it has one, and otherwise both the
+    /// whole router (the empty string) and its operation (`:` and the name).
     private static List<String> subjects(Meter.Id id) {
         String table = tag(id, "table");
         return table.isEmpty() ? List.of("", ":" + tag(id, "operation")) : List.of(table);

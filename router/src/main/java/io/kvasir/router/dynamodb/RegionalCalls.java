@@ -140,7 +140,8 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                         table -> operation.authorize(request, guard.inRegion(region, () -> table)));
     }
 
-    /// A change must not reach the wrong region just because the map lacks a new replica.
+    /// Returns the request's table. A read uses the cached map. A change calls the control plane:
+    /// the map may lack a new replica, and the change would then be applied in the wrong region.
     private Optional<Table> table(Forwarding forwarding, Structure request, Call call) {
         try {
             return forwarding.isRead()

@@ -117,7 +117,8 @@ public final class AccessInterceptor implements ServerInterceptor {
                     Context.current().withValue(GUARDS, guards), call, headers, next);
         }
         GuardedCall<Q, R> guarded = new GuardedCall<>(call, guards);
-        // A service would see streamed requests before they are authorized.
+        // Deny a method without a rule. Also deny one with streamed requests, because its service
+        // would see them before they are authorized.
         if (rule.isEmpty() || !call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             guarded.passes(guard -> {
                 throw guard.withoutRule();

@@ -30,7 +30,8 @@ final class AuditedParameters {
         Map<String, Object> fields = new LinkedHashMap<>();
         Map<FieldDescriptor, Object> present = request.getAllFields();
         for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
-            // Such a flag is absent when it switches something off.
+            // A boolean without field presence is absent from the message when it is false. Log it
+            // anyway, because false may switch something off.
             boolean isFlag =
                     field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN && !field.hasPresence();
             if ((isFlag || present.containsKey(field)) && !SECRET.contains(field.getFullName())) {

@@ -262,7 +262,9 @@ final class Exchanges {
                         public void failed(RequestFailure failure) {
                             if (failure.code() == ErrorCode.UNAUTHENTICATED
                                     || failure.equals(AccessInterceptor.EXPIRED_DURING_CALL)) {
-                                // A status would also fail the writes in flight, which may succeed.
+                                // Ask the client to start a new call, which can carry new
+                                // credentials. Ending this one with a status would also fail its
+                                // writes in flight, which may yet succeed.
                                 close();
                             }
                             Exchange.this.done(

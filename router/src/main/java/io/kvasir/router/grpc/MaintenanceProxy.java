@@ -105,7 +105,8 @@ public final class MaintenanceProxy implements BindableService {
         if (request.getRole().isEmpty()) {
             return CompletableFuture.supplyAsync(own::diagnostics, threads);
         }
-        // As a write, so that the attempt may last until the deadline.
+        // Forwarded as a write, although it changes nothing. An attempt at a write may last until
+        // the caller's deadline, and collecting diagnostics can be slow.
         return write(MaintenanceGrpc.getGetDiagnosticsMethod(), request, caller);
     }
 

@@ -386,7 +386,8 @@ final class MethodRules {
         once(MaintenanceGrpc.getCheckHealthMethod(), _ -> describe);
         once(MaintenanceGrpc.getDescribeZonesMethod(), _ -> describe);
         once(MachinesGrpc.getListMachinesMethod(), _ -> describe);
-        // Under an action of its own, it would get past policies that deny join tokens.
+        // A join secret admits machines as a join token does, so it needs the same action. With an
+        // action of its own, it would bypass policies that deny CreateJoinToken.
         once(
                 MachinesGrpc.getAcceptJoinSecretMethod(),
                 _ -> Permission.kvasir("CreateJoinToken", Resource.ACCOUNT));

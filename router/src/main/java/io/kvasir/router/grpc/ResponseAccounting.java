@@ -100,7 +100,8 @@ public final class ResponseAccounting implements ServerInterceptor {
             } finally {
                 last.getAndSet(memory.get()).release();
             }
-            // The event that releases it may have come already.
+            // The call may have ended, or the message may have been sent, before the reservation
+            // was stored. No later event would release it then.
             if (ended) {
                 release();
             } else {

@@ -13,7 +13,8 @@ final class Baseline {
     /// its averages adapt as quickly as others. They count for at most this many intervals.
     private static final int INTERVALS_MAX = 4;
 
-    /// Beside a busy table, the averages can only fall, and only at this fraction of the pace.
+    /// While another table is busy, the averages can only fall, so that the delay it causes never
+    /// becomes normal. They then move at this fraction of their usual pace.
     private static final double DISTURBED_PACE = 1.0 / 32;
 
     private long sumNanos;

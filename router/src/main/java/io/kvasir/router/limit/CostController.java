@@ -165,7 +165,8 @@ final class CostController {
             return;
         }
         if (state == State.UNLIMITED) {
-            // The load may have begun in the middle of this round, so it is no reference.
+            // The load may have begun in the middle of this round, so measuring starts with the
+            // next.
             state = State.MEASURING;
             return;
         }

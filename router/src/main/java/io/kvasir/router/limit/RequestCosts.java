@@ -39,7 +39,8 @@ final class RequestCosts {
     /// do not wait behind its large ones. This does not apply to scans.
     private static final double LARGE_SHARE_MIN = 0.85;
 
-    /// Smaller averages are forgotten, so that small requests only read the map.
+    /// Averages below this size are not stored, so that small requests never write to the shared
+    /// map.
     private static final int BYTES_MIN = 4096;
 
     private final Map<Shape, Average> averages = new ConcurrentHashMap<>();

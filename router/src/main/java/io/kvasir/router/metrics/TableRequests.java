@@ -110,7 +110,8 @@ final class TableRequests {
         }
     }
 
-    /// A batch does not say which of several tables the cache served.
+    /// Whether the cache served a read. A batch on several tables never counts, because its
+    /// response does not say which of them the cache served.
     private static boolean isCached(@Nullable Object result) {
         return (result instanceof GetReply get && get.info().cached())
                 || (result instanceof Page page && page.info().cached())

@@ -59,7 +59,7 @@ public record Namespace(String prefix) {
         return switch (member) {
             case "ClientRequestToken" -> uuid(prefix + text);
             case "ClientToken" -> prefix + text;
-            // Only this token contains a table's name as text.
+            // Only the page token of ListContributorInsights contains a table's name as text.
             case "NextToken" ->
                     request.shape().name().equals("ListContributorInsightsInput")
                             ? prefix + text

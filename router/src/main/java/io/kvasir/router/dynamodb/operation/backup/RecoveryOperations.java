@@ -86,7 +86,8 @@ public final class RecoveryOperations {
                                         by ->
                                                 strong.requestRecovery(
                                                         table, call.region().get(), enables, by));
-        // Also if recovery is not on yet, because the table then opts out of the default.
+        // Disabling is recorded even if recovery is not on yet, provided that backups are set up.
+        // The table thereby opts out of getting recovery by default.
         boolean changes =
                 enables
                         || (!isWanted

@@ -179,7 +179,8 @@ final class IndexDefinitions {
             wanted.add(index);
             used.addAll(KeySchemaCheck.names(index.structures("SearchSchema")));
         }
-        // A misspelt key also leaves a definition unused; the index's own check names that key.
+        // Report unused definitions only if all keys are defined. A misspelt key also leaves one
+        // unused, but the index's own check has the better error, which names that key.
         if (!wanted.isEmpty() && defined.containsAll(used) && !used.containsAll(defined)) {
             throw invalid(
                     "Some AttributeDefinitions are not used. AttributeDefinitions: "

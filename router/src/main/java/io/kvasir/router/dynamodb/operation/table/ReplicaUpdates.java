@@ -216,8 +216,8 @@ public final class ReplicaUpdates {
                 });
     }
 
-    /// Deletes any table. Of a multi-active one it deletes the local replica, which the caller must
-    /// mean.
+    /// Deletes a table or, if it is a multi-active global table, only its local replica. A request
+    /// that is signed for another replica's region is rejected, because its caller means that one.
     Table delete(Table table, Call call) {
         TableName name = table.name();
         if (!table.managed().isReplicated()) {

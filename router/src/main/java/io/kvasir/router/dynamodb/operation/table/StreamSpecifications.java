@@ -61,7 +61,8 @@ final class StreamSpecifications {
     /// @throws DynamoDbException ValidationException, or ResourceInUseException while a different
     ///   change is in progress
     static void check(Structure request, Table table, StreamChange change) {
-        // SDKs retry a request that timed out while it waited for the partitions.
+        // Accept a repetition of the change that is in progress. SDKs retry a request that timed
+        // out while it waited for the partitions.
         if (table.stream().filter(stream -> stream.isCompleting(change)).isEmpty()) {
             checkState(table, change);
         }
