@@ -11,8 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The table from the addresses that Raft and the partition map store to the machines that they
-/// name, with their current hosts and their keys (decision 56).
+/// A lookup table from stored addresses to machines (decision 56). Raft and the partition map keep
+/// the address under which a machine joined, its *name*, even after the machine has moved. This
+/// table gives the current host and the key of the machine with that name.
 ///
 /// @param byName the machines by the host of their name, in lower case
 record AddressBook(Map<String, List<Machine>> byName) {
@@ -28,10 +29,12 @@ record AddressBook(Map<String, List<Machine>> byName) {
                                         each.getAddress().getHost().toLowerCase(Locale.ROOT))));
     }
 
-    /// Returns the machines that a `host:port` may name. There are several only for the storage
-    /// port of machines that share a host, because the member list does not have that port. A
-    /// removed machine keeps its name until a member takes it, so that the name does not lead to a
-    /// member that has moved there.
+    /// Returns the machines that a `host:port` may name. Normally that is one. For a storage port
+    /// it is all machines whose names have that host, because the member list does not record that
+    /// port.
+    ///
+    /// A removed machine is returned as long as no member has taken its name. Otherwise the address
+    /// would be dialed as it is, and could reach another member that has moved to that host.
     List<Entry> find(String address) {
         int port = MachineAddresses.port(address);
         List<Machine> all =

@@ -51,8 +51,10 @@ record CertificateNames(List<String> dnsNames, List<String> addresses, List<Stri
         }
     }
 
-    /// Returns why a server must not replace this certificate with another. A server that binds all
-    /// interfaces may not know which name its callers use, and then needs to keep only one.
+    /// Returns why a server must not replace this certificate with `next`, or empty if it may. The
+    /// new one must cover each of the server's hosts that this one covers. If this one covers none,
+    /// as when the server binds all interfaces and does not know the name that its callers use, it
+    /// is enough that the two certificates share a name.
     ///
     /// @param hosts those of the server, as far as it knows them
     Optional<String> objectionTo(CertificateNames next, List<String> hosts) {

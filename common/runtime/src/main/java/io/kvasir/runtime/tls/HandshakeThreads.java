@@ -38,7 +38,9 @@ final class HandshakeThreads {
     private static final int WAITING_MAX = 4096;
     private static final long IDLE_SECONDS = 10;
 
-    /// Netty buffers all input while a step waits. Before the first, a client sends only its hello.
+    /// The most input that a connection may send before its first handshake step runs. Netty
+    /// buffers all input while a step waits for a thread, and a proper client has sent only its
+    /// hello by then.
     static final int HELLO_BYTES_MAX = 64 << 10;
 
     private record LaterStep(Runnable step) implements Runnable {

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /// The TLS state that the servers of one machine share: its certificate, the keys of the cluster's
 /// members, their [AddressBook], and the open connections with them.
 public final class MemberTls {
-    /// The host by which a machine's servers call its own agent. No member's name can hide it.
+    /// The host by which a machine's servers call its own agent. It is resolved before the address
+    /// book, so a member with the same name cannot hide it.
     public static final String OWN_HOST = "this-machine.invalid";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
@@ -268,7 +269,8 @@ public final class MemberTls {
                     context.pipeline().addAfter(context.name(), null, tls.newHandler(grpc));
                 }
 
-                // The first bytes from the server arrive before the handshake can end.
+                // The first read is early enough to add the listener, because the handshake cannot
+                // end before the server has sent something.
                 @Override
                 public void channelRead(ChannelHandlerContext context, Object message) {
                     Channel channel = context.channel();

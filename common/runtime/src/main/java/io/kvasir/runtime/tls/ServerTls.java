@@ -47,17 +47,22 @@ public final class ServerTls implements AutoCloseable {
     private static final String HTTP_2 = "h2";
     private static final double SECONDS_PER_DAY = 86_400;
 
-    /// A resumed session skips certificate checks. This is the minimum, since 0 means no limit.
-    /// BoringSSL ignores it in TLS 1.3, but serves only [MemberTls], which checks each connection.
+    /// How long a session of mutual TLS can be resumed. A resumed session skips the certificate
+    /// checks, so this is as short as possible; 0 would mean no limit. BoringSSL ignores the limit
+    /// in TLS 1.3. That is safe, because its mutual TLS is used only with [MemberTls], which checks
+    /// the key of each connection itself.
     private static final long MUTUAL_SESSION_SECONDS = 1;
 
-    /// A certificate is near its expiry within this time, and within a part of its lifetime.
+    /// A certificate is near its expiry once it has less than this time left, and also less than
+    /// 1/`NEAR_EXPIRY_LIFETIME_PART` of its lifetime.
     private static final Duration NEAR_EXPIRY = Duration.ofDays(14);
 
-    /// Issuers of short-lived certificates commonly renew them when a third is left.
+    /// Issuers of short-lived certificates commonly renew them when a third of the lifetime is
+    /// left. With a quarter, only a renewal that is overdue causes a warning.
     private static final int NEAR_EXPIRY_LIFETIME_PART = 4;
 
-    /// Each heartbeat carries them.
+    /// The most names of a certificate that are reported. They are limited because each heartbeat
+    /// carries them.
     private static final int NAMES_REPORTED_MAX = 8;
 
     private final TlsConfig config;
@@ -143,7 +148,8 @@ public final class ServerTls implements AutoCloseable {
     ///
     /// @param hosts those that callers connect to, instead of the address that the server binds
     public void keepNames(List<String> hosts) {
-        // The names of a certificate that serves no port are never checked.
+        // If no port presents the server's own certificate, no caller checks its names, and a
+        // renewal may change them.
         boolean servesOwn =
                 role == Role.MEMBER
                         || config.httpMode() != TlsMode.OFF

@@ -42,7 +42,8 @@ public enum TlsProvider {
     /// The current and the previous key, which are all that a key manager offers.
     private static final int PARSED_KEYS_MAX = 2;
 
-    /// BoringSSL's client receives more session tickets than it uses.
+    /// The size of the client's session cache. It needs a limit, because BoringSSL's client
+    /// receives more session tickets than it uses.
     private static final int CLIENT_SESSIONS_MAX = 256;
 
     private final SslProvider netty;
