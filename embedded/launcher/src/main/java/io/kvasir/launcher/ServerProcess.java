@@ -59,7 +59,8 @@ public final class ServerProcess {
     private final SettingsFile settings;
     private final BackgroundProcess process;
 
-    /// The ids under which it has returned after losing its directory, oldest first.
+    /// The new ids with which this machine has rejoined after losing its data directory, oldest
+    /// first.
     private final List<String> laterIds = new CopyOnWriteArrayList<>();
 
     private volatile Launch launch = Launch.PLAIN;
