@@ -3,10 +3,12 @@ package io.kvasir.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import io.grpc.Server;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.ArchiveLocation;
@@ -18,6 +20,8 @@ import io.kvasir.proto.v1.BackupAdminGrpc;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.TablesGrpc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -42,6 +46,7 @@ class BackupSetupCommandTest {
     @TempDir Path directory;
     private final Map<String, String> responses = new ConcurrentHashMap<>();
     private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final List<String> changes = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private BackupSetup access;
     private Path file;
@@ -61,7 +66,11 @@ class BackupSetupCommandTest {
         new RecoveryFile(new ClusterId(1), access).write(file);
         router =
                 new ScriptedRouter(
-                                (method, _) -> {
+                                (method, request) -> {
+                                    if (method.matches(
+                                            "ChangeBackupSetup|RestoreTable|UpdateTable")) {
+                                        changes.add(request.toString());
+                                    }
                                     calls.add(method);
                                     return responses.getOrDefault(method, "");
                                 })
@@ -69,6 +78,7 @@ class BackupSetupCommandTest {
                                 List.of(
                                         BackupAdminGrpc.getServiceDescriptor(),
                                         BackupsGrpc.getServiceDescriptor(),
+                                        TablesGrpc.getServiceDescriptor(),
                                         ConfigurationGrpc.getServiceDescriptor()))
                         .start();
     }
@@ -122,10 +132,102 @@ class BackupSetupCommandTest {
         assertThat(run("backup rebuild")).isEqualTo(1);
     }
 
+    @Test
+    void remembersThatTheScheduleWasSkipped() {
+        describe("rebuild{source_cluster:1}");
+        assertThat(run("backup setup --no-schedule --recovery-file")).isZero();
+        assertThat(changes.getLast()).contains("skips_schedule: true");
+
+        describe("skips_schedule:true");
+        assertThat(run("backup setup --rotate-key --recovery-file")).isZero();
+
+        assertThat(changes.getLast()).contains("skips_schedule: true");
+        assertThat(calls).doesNotContain("ChangeSettings");
+    }
+
+    @Test
+    void anOlderFileDoesNotBringItsCredentialsBack() throws IOException {
+        access =
+                access.toBuilder()
+                        .setLocation("s3://b/p?endpoint=http://localhost:" + router.getPort())
+                        .setAccessKeyId("id")
+                        .setSecretAccessKey("current")
+                        .build();
+        describe("");
+        new RecoveryFile(new ClusterId(2), access.toBuilder().setSecretAccessKey("old").build())
+                .write(file);
+
+        assertThat(run("backup setup --recovery-file")).isEqualTo(2);
+        assertThat(run("backup setup --rotate-key --recovery-file")).isEqualTo(2);
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("--new-credentials");
+        assertThat(changes).isEmpty();
+
+        Path credentials =
+                Files.writeString(
+                        directory.resolve("credentials"),
+                        "[default]\naws_access_key_id = id\naws_secret_access_key = current\n");
+        assertThat(run("backup setup --credentials-file " + credentials + " --recovery-file"))
+                .isZero();
+        assertThat(run("backup setup --recovery-file")).isZero();
+        assertThat(RecoveryFile.read(file).access().getSecretAccessKey()).isEqualTo("current");
+    }
+
+    @Test
+    void aRebuildRejectsAnUnencryptedMap() throws IOException {
+        try (ObjectStore objects = Archive.of(access).store()) {
+            new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(KEY))), 1)
+                    .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
+            MapCopies.write(
+                    new BackupStore(objects, ArchiveKeys.NONE),
+                    MapUpdate.newBuilder().setCluster(1).setVersion(9).build());
+        }
+        describe("rebuild{source_cluster:1}");
+
+        assertThat(run("backup rebuild")).isEqualTo(1);
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("may be forged");
+        assertThat(calls).containsOnly("DescribeBackupSetup");
+    }
+
+    @Test
+    void aRebuildTakesNamesAndTagsFromTheMap() throws IOException {
+        String table =
+                "name:'Orders' id:'t1' keyspace:9 state:ACTIVE key_schema{partition_key{name:'id' type:S}} settings{on_demand{} tags{key:'%s' value:'x'}}";
+        try (ObjectStore objects = Archive.of(access).store()) {
+            BackupStore store = new BackupStore(objects, ArchiveKeys.of(List.of(KEY)));
+            new ArchiveMarks(store, 1)
+                    .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
+            MapCopies.write(
+                    store,
+                    TextFormat.parse(
+                            "cluster:1 tables{" + table.formatted("secret") + "}",
+                            MapUpdate.class));
+        }
+        describe("rebuild{source_cluster:1 stage:CONFIGURED}");
+        responses.put(
+                "ListRecoverableTables",
+                """
+                tables{table:'Orders' table_id:'t1' windows{from_ms:1 to_ms:2}}
+                tables{table:'Forged' table_id:'t1' windows{from_ms:1 to_ms:2}}
+                """);
+        String restored = "table{" + table.formatted("forged") + "}";
+        List.of("RestoreTable", "DescribeRestore")
+                .forEach(each ->
+                        responses.put(each, "state:COMPLETED source{table_id:'t1'} " + restored));
+        List.of("DescribeTable", "UpdateTable").forEach(each -> responses.put(each, restored));
+
+        assertThat(run("backup rebuild")).as("%s", output).isZero();
+
+        assertThat(String.join("", changes))
+                .contains("target_table: \"Orders\"", "key: \"secret\"", "tags_removed: \"forged\"")
+                .doesNotContain("Forged");
+    }
+
     private void describe(String rebuild) {
         String status =
-                "cluster:2 key_ids:'%s' setup{archive:'backups' location:'%s' %s}"
+                "cluster:2 credentials_digest:'%s' key_ids:'%s' setup{archive:'backups' location:'%s' %s}"
                         .formatted(
+                                RecoveryFile.credentialsDigest(access, KEY),
                                 ArchiveKeys.of(List.of(KEY)).ids().getFirst(),
                                 access.getLocation(),
                                 rebuild);

@@ -173,7 +173,7 @@ public final class RebuildCommand implements Callable<Integer> {
             return repeated(source, before.getSetup().getRebuild());
         }
         MapUpdate map =
-                MapCopies.newest(source.store(), source.id().value())
+                MapCopies.newestAuthentic(source.store(), source.id().value())
                         .orElseThrow(() ->
                                 new IOException(
                                         "the archive lacks the list of tables of cluster "
@@ -243,6 +243,7 @@ public final class RebuildCommand implements Callable<Integer> {
         }
         BackupSetup.Builder setup = source.archived().getSetup().toBuilder().clearRevision();
         setup.setRecoveryDays(isCopy ? 0 : setup.getRecoveryDays())
+                .setSkipsSchedule(isCopy || setup.getSkipsSchedule())
                 .setRebuild(
                         Rebuild.newBuilder()
                                 .setSourceCluster(source.id().value())

@@ -23,16 +23,17 @@ import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.function.BiPredicate;
 
 /// The tables' part of `backup rebuild`. The old cluster's map says which tables it had, so other
 /// clusters' tables in the same archive do not matter. The map also has the settings that an
-/// ordinary restore leaves out.
+/// ordinary restore leaves out. Only the map is authenticated, so all that decides access to a
+/// table comes from there: its name, tags and resource policy.
 record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapUpdate map) {
     enum Outcome {
         COMPLETE,
@@ -94,15 +95,20 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         allRecoverable.stream()
                 .filter(each -> each.getWindowsCount() > 0)
                 .forEach(each -> restorable.put(each.getTableId(), each.getTable()));
-        Set<String> ids = new HashSet<>();
-        tables.forEach(table -> ids.add(archivedId(table, restorable)));
+        Map<String, String> names = new HashMap<>();
+        tables.forEach(table -> names.put(archivedId(table, restorable), table.name().value()));
+        // A damaged table can lack its name, and must still be reported.
+        BiPredicate<String, String> isWanted =
+                (id, name) -> name.isEmpty() ? names.containsKey(id) : name.equals(names.get(id));
         RestorePlan plan =
                 RestorePlan.of(
                         allBackups.stream()
-                                .filter(each -> ids.contains(each.getTable().getId()))
+                                .filter(each ->
+                                        isWanted.test(
+                                                each.getTable().getId(), each.getTable().getName()))
                                 .toList(),
                         allRecoverable.stream()
-                                .filter(each -> ids.contains(each.getTableId()))
+                                .filter(each -> isWanted.test(each.getTableId(), each.getTable()))
                                 .toList(),
                         Long.MAX_VALUE,
                         atCommon);
@@ -150,9 +156,17 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         }
     }
 
-    /// Sets only what the new table lacks, so that it can be repeated.
+    /// Sets only what differs, so that it can be repeated.
     private void restoreSettings(Table old, TableDescription now) {
         String name = now.name();
+        SequencedMap<String, String> tags = old.settings().tags();
+        if (!tags.equals(now.settings().tags())) {
+            List<String> others =
+                    now.settings().tags().keySet().stream()
+                            .filter(key -> !tags.containsKey(key))
+                            .toList();
+            client.updateTable(name, TableChange.ofTags(tags, others));
+        }
         if (old.settings().resourcePolicy().isPresent()
                 && now.settings().resourcePolicy().isEmpty()) {
             var policy =

@@ -104,7 +104,9 @@ public final class SetupCommand implements Callable<Integer> {
             description = "The archive's name in other commands (default: backups).")
     private @Nullable String name;
 
-    @Option(names = "--no-schedule", description = "Do not schedule daily and weekly backups.")
+    @Option(
+            names = "--no-schedule",
+            description = "Do not schedule daily and weekly backups, now or in later runs.")
     private boolean noSchedule;
 
     public SetupCommand(Screen screen) {
@@ -142,7 +144,7 @@ public final class SetupCommand implements Callable<Integer> {
             written.write(file);
             Files.deleteIfExists(pending);
             print(before, after);
-            if (!noSchedule) {
+            if (!setup.getSkipsSchedule()) {
                 schedule(client);
             }
         }
@@ -194,15 +196,38 @@ public final class SetupCommand implements Callable<Integer> {
                 .setRecoveryDays(
                         Objects.requireNonNullElse(
                                 days, status.hasSetup() ? setup.getRecoveryDays() : DAYS_DEFAULT))
+                .setSkipsSchedule(noSchedule || setup.getSkipsSchedule())
                 .addAllKeys(keys(status, files));
-        files.stream()
-                .filter(each -> each.getLocation().equals(setup.getLocation()))
-                .findFirst()
-                .ifPresent(each ->
-                        setup.setAccessKeyId(each.getAccessKeyId())
-                                .setSecretAccessKey(each.getSecretAccessKey()));
+        List<BackupSetup> withCredentials =
+                files.stream()
+                        .filter(each ->
+                                each.getLocation().equals(setup.getLocation())
+                                        && !each.getAccessKeyId().isEmpty())
+                        .toList();
+        if (!withCredentials.isEmpty() && !credentials.areGiven()) {
+            BackupSetup current = current(status, withCredentials);
+            setup.setAccessKeyId(current.getAccessKeyId())
+                    .setSecretAccessKey(current.getSecretAccessKey());
+        }
         credentials.complete(setup, screen);
         return setup.build();
+    }
+
+    /// An older file can have the current key, and must not undo a rotation of the credentials.
+    private BackupSetup current(BackupSetupStatus status, List<BackupSetup> files) {
+        return files.stream()
+                .filter(each -> !status.hasSetup() || hasCurrentCredentials(status, each))
+                .findFirst()
+                .orElseThrow(() ->
+                        new InvalidArgumentException(
+                                file
+                                        + " is outdated, and may have earlier credentials than the cluster; pass the newest file with --recovery-file, or give the credentials with --new-credentials"));
+    }
+
+    private static boolean hasCurrentCredentials(BackupSetupStatus status, BackupSetup file) {
+        return file.getKeysList().stream()
+                .map(key -> RecoveryFile.credentialsDigest(file, key))
+                .anyMatch(status.getCredentialsDigest()::equals);
     }
 
     private SequencedSet<ByteString> keys(BackupSetupStatus status, List<BackupSetup> files) {

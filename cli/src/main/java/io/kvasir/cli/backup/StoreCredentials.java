@@ -25,13 +25,18 @@ final class StoreCredentials {
             description = "Take the S3 credentials from the profile [default] of this file.")
     private @Nullable Path file;
 
+    /// Whether an option asks for other credentials than the recovery file's.
+    boolean areGiven() {
+        return areNew || file != null;
+    }
+
     /// Keeps the credentials that the setup has, unless an option asks for others.
     void complete(BackupSetup.Builder setup, Screen screen) {
         boolean needsNone =
                 !setup.getLocation().startsWith("s3:")
                         || setup.getLocation().matches(".*[?&]credentials=.*");
         if (needsNone) {
-            if (areNew || file != null) {
+            if (areGiven()) {
                 throw new InvalidArgumentException(
                         "the cluster holds credentials only for an s3: location without the option credentials");
             }

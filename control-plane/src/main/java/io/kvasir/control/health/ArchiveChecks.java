@@ -79,7 +79,7 @@ final class ArchiveChecks {
                                                 affected.getKey()),
                                 any.getIsHeld()
                                         ? "mount its directory, or restore access to the store; then repeat `kvasir backup setup`"
-                                        : "add that key to the router's key file, and restart it; if the key is lost, delete that directory of the archive"));
+                                        : "add that key to the router's key file, and restart it; to do without that key and its backups, delete that directory of the archive"));
     }
 
     private Optional<HealthProblem> differing(List<Seen> views) {

@@ -6,6 +6,7 @@ import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
@@ -75,6 +76,9 @@ public record BackupSetupEditor(
         }
         if (held.hasActive()) {
             status.addAllKeyIds(ArchiveKeys.of(held.getActive().getKeysList()).ids())
+                    .setCredentialsDigest(
+                            RecoveryFile.credentialsDigest(
+                                    held.getActive(), held.getActive().getKeys(0)))
                     .setSetup(
                             held.getActive().toBuilder()
                                     .clearKeys()

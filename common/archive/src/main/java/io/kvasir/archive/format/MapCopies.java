@@ -32,9 +32,17 @@ public final class MapCopies {
     }
 
     public static Optional<MapUpdate> newest(BackupStore archive, long cluster) {
-        return names(archive, directory(cluster)).reversed().stream()
-                .findFirst()
-                .map(name -> archive.get(name, MapUpdate.parser()));
+        return newestName(archive, cluster).map(name -> archive.get(name, MapUpdate.parser()));
+    }
+
+    /// Like [#newest], but throws [CorruptArchiveException] unless a holder of a key wrote it.
+    public static Optional<MapUpdate> newestAuthentic(BackupStore archive, long cluster) {
+        return newestName(archive, cluster)
+                .map(name -> archive.getAuthentic(name, MapUpdate.parser()));
+    }
+
+    private static Optional<String> newestName(BackupStore archive, long cluster) {
+        return names(archive, directory(cluster)).reversed().stream().findFirst();
     }
 
     private static List<String> names(BackupStore archive, String directory) {

@@ -72,9 +72,14 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
             List<ArchivedCluster> candidates) {
         boolean isSuperseded = false;
         for (long successor : new ArchiveMarks(store, id.value()).list().successors()) {
-            if (seen.add(successor)) {
-                ArchivedCluster next = open(objects, file, new ClusterId(successor));
-                Rebuild rebuild = next.archived.getSetup().getRebuild();
+            if (seen.contains(successor)) {
+                continue;
+            }
+            ArchivedCluster next = open(objects, file, new ClusterId(successor));
+            Rebuild rebuild = next.archived.getSetup().getRebuild();
+            // A mark needs no key, so it counts only if the successor's own setup confirms it.
+            if (rebuild.getSourceCluster() == id.value() && !rebuild.getIsCopy()) {
+                seen.add(successor);
                 isSuperseded |=
                         rebuild.getStage() == Rebuild.Stage.COMPLETE
                                 && rebuild.getSourceWrittenAtMs() == archived.getWrittenAtMs();

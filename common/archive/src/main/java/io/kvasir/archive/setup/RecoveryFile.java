@@ -1,5 +1,6 @@
 package io.kvasir.archive.setup;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.kvasir.files.DurableFiles;
 import io.kvasir.model.cluster.ClusterId;
@@ -95,6 +96,18 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
                 file.toAbsolutePath(),
                 StandardCharsets.UTF_8.encode(text + "\n"),
                 DurableFiles.Readers.OWNER);
+    }
+
+    /// Identifies a setup's credentials. Without the key, it does not help to guess them.
+    public static String credentialsDigest(BackupSetup setup, ByteString key) {
+        return Hashing.hmacSha256(key.toByteArray())
+                .hashString(
+                        "credentials\n"
+                                + setup.getAccessKeyId()
+                                + "\n"
+                                + setup.getSecretAccessKey(),
+                        StandardCharsets.UTF_8)
+                .toString();
     }
 
     /// Omits the secrets.

@@ -83,6 +83,15 @@ class ArchivedClusterTest {
     }
 
     @Test
+    void aMarkAloneDoesNotMakeACopyTheSuccessor() throws IOException {
+        write(1, 10, null, KEY);
+        write(3, 20, OF_FIRST.toBuilder().setIsCopy(true).build(), KEY);
+        objects.put("maps/0000000000000001/successor-0000000000000003", new byte[1]);
+
+        assertThat(latest(KEY).id().value()).isEqualTo(1);
+    }
+
+    @Test
     void doesNotGuessAfterAnUnfinishedRebuildOrIfTheOldClusterRanAgain() {
         write(1, 10, null, KEY);
         write(2, 20, OF_FIRST.toBuilder().setStage(Rebuild.Stage.CONFIGURED).build(), KEY);

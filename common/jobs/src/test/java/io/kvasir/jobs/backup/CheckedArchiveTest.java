@@ -16,6 +16,7 @@ import io.kvasir.proto.internal.v1.RecoveryGap;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.MapUpdate;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
@@ -57,6 +58,22 @@ class CheckedArchiveTest {
                                 router(NEW)))
                 .allMatch(CheckedArchive::allowsJobs);
         assertThat(List.of(router(OLD), router())).noneMatch(CheckedArchive::allowsJobs);
+    }
+
+    @Test
+    void bothRemediesHelpAfterAReturnToAnEarlierKey() throws IOException {
+        router(OLD);
+        MapCopies.write(router(NEW, OLD).store(), MAP);
+        String directory = new ArchiveMarks(store(OLD), CLUSTER).directory();
+        assertThat(router(OLD).view().getMismatch()).contains(directory);
+
+        assertThat(router(OLD, NEW).allowsJobs()).isTrue();
+
+        for (var entry : objects.list(directory)) {
+            objects.delete(entry.key());
+        }
+        MapCopies.write(router(OLD).store(), MAP);
+        assertThat(MapCopies.newest(store(OLD), CLUSTER)).contains(MAP);
     }
 
     @Test
