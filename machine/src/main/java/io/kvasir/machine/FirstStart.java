@@ -46,6 +46,7 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration CALL_BACK_PAUSE = Duration.ofSeconds(3);
 
     /// Joins the token's cluster, or creates a new cluster if there is no token. If the directory
     /// already belongs to a member, this only stores the settings.
@@ -104,6 +105,41 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
     private void join(JoinToken token) throws IOException, InterruptedException {
         directory.write(MachineDirectory.JOINING, "");
         directory.delete(MachineDirectory.SEED);
+        MemberUpdate admitted = admissionOnceResolved(token);
+        MemberList members = admitted.getMembers();
+        if (members.getCluster() != token.getCluster()
+                || !JoinTokens.authority(members).equals(token.getAuthority())) {
+            throw new InvalidArgumentException(
+                    "cannot join: the cluster or its authority is not the token's");
+        }
+        directory.write(MachineDirectory.CERTIFICATE, admitted.getCertificate());
+        directory.store(members);
+    }
+
+    /// The leader may not resolve a new name yet, or may have cached its former address. A failed
+    /// call-back to a name is therefore repeated until the caches have expired.
+    private MemberUpdate admissionOnceResolved(JoinToken token)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            boolean isLast =
+                    !HostAddress.isName(settings.host())
+                            || System.nanoTime() - start > Presence.DNS_CACHE.toNanos();
+            try {
+                return admissionWithCallBack(token);
+            } catch (InvalidArgumentException e) {
+                if (isLast || !CallBackPorts.isAdvice(String.valueOf(e.getMessage()))) {
+                    throw e;
+                }
+                LOG.warn("Trying again, in case DNS is not up to date: {}", e.getMessage());
+                Thread.sleep(CALL_BACK_PAUSE);
+            }
+        }
+    }
+
+    /// Draws a new incarnation, because the leader remembers its finding for each.
+    private MemberUpdate admissionWithCallBack(JoinToken token)
+            throws IOException, InterruptedException {
         ByteString incarnation = CallBackPorts.newIncarnation();
         List<Integer> ports =
                 Stream.of(Port.CONTROL, Port.CONTROL_RAFT, Port.STORAGE, Port.RAFT, Port.AGENT)
@@ -117,18 +153,9 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
                         .setAddress(settings.address())
                         .setLevel(Level.OF_BUILD.value())
                         .setSigningRequest(signingRequest());
-        MemberUpdate admitted;
         try (var _ = CallBackPorts.open(settings.bind(), ports, incarnation)) {
-            admitted = admission(token, request);
+            return admission(token, request);
         }
-        MemberList members = admitted.getMembers();
-        if (members.getCluster() != token.getCluster()
-                || !JoinTokens.authority(members).equals(token.getAuthority())) {
-            throw new InvalidArgumentException(
-                    "cannot join: the cluster or its authority is not the token's");
-        }
-        directory.write(MachineDirectory.CERTIFICATE, admitted.getCertificate());
-        directory.store(members);
     }
 
     private MemberUpdate admission(JoinToken token, AdmitRequest.Builder request)

@@ -1,36 +1,46 @@
 package io.kvasir.machine;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusOr;
+import io.grpc.StatusRuntimeException;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.Fleet;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.MachineAddresses;
+import io.kvasir.proto.internal.v1.ControlPeersGrpc;
 import io.kvasir.proto.internal.v1.EnrollmentGrpc;
 import io.kvasir.proto.internal.v1.GetMembersRequest;
+import io.kvasir.proto.internal.v1.IdentifyRequest;
+import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.internal.v1.MachineAddress;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.RefreshRequest;
 import io.kvasir.routing.ControlPlaneCalls;
+import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.tls.MemberTls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Queries of a member list, and the search for a newer one among the peers.
 record Members(MemberList list) {
     private static final int PEERS_ASKED_MAX = 7;
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     long version() {
         return list.getVersion();
@@ -63,6 +73,44 @@ record Members(MemberList list) {
                                     .getMembers()));
         } catch (RequestFailedException none) {
             return false;
+        }
+    }
+
+    /// The appointed machines whose control planes respond, but are in no responder's Raft group.
+    List<String> withoutVote(MemberTls tls) {
+        Map<String, CompletableFuture<Optional<IdentifyResponse>>> calls = new LinkedHashMap<>();
+        for (Machine each : controlPlanes()) {
+            calls.put(
+                    each.getId(),
+                    CompletableFuture.supplyAsync(
+                            () -> identifyControlPlane(each, tls), Thread::startVirtualThread));
+        }
+        List<String> voters =
+                calls.values().stream()
+                        .flatMap(call -> call.join().stream())
+                        .flatMap(each -> each.getMembersList().stream())
+                        .map(each -> ReplicaId.parse(each).node().value())
+                        .toList();
+        calls.values().removeIf(call -> call.join().isEmpty());
+        return calls.keySet().stream().filter(id -> !voters.contains(id)).toList();
+    }
+
+    private static Optional<IdentifyResponse> identifyControlPlane(Machine machine, MemberTls tls) {
+        MachineAddress at = MachineAddresses.current(machine);
+        ManagedChannel channel =
+                RoutingCore.channel(
+                                MachineAddresses.withPort(at.getHost(), at.getControlPort()),
+                                tls.credentialsFor(List.of(machine.getKey())))
+                        .build();
+        try {
+            return Optional.of(
+                    ControlPeersGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(TIMEOUT)
+                            .identify(IdentifyRequest.getDefaultInstance()));
+        } catch (StatusRuntimeException _) {
+            return Optional.empty();
+        } finally {
+            channel.shutdownNow();
         }
     }
 

@@ -1,10 +1,12 @@
 package io.kvasir.machine;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.GetIncarnationRequest;
@@ -14,6 +16,7 @@ import io.kvasir.proto.internal.v1.MachineAgentGrpc;
 import io.kvasir.proto.internal.v1.MachineAgentGrpc.MachineAgentBlockingStub;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.tls.MemberTls;
+import io.kvasir.runtime.tls.PinnedKeys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -48,7 +51,14 @@ record Peer(String address, List<ByteString> keys) {
 
     <R> StatusOr<R> call(
             MemberTls tls, Duration timeout, Function<MachineAgentBlockingStub, R> method) {
-        ManagedChannel channel = RoutingCore.channel(address, tls.credentialsFor(keys)).build();
+        return call(tls.credentialsFor(keys), timeout, method);
+    }
+
+    private <R> StatusOr<R> call(
+            ChannelCredentials credentials,
+            Duration timeout,
+            Function<MachineAgentBlockingStub, R> method) {
+        ManagedChannel channel = RoutingCore.channel(address, credentials).build();
         try {
             return StatusOr.fromValue(
                     method.apply(
@@ -80,6 +90,19 @@ record Peer(String address, List<ByteString> keys) {
             }
         });
         return responses;
+    }
+
+    /// Whether an agent with one of the keys runs there, even one that does not know this machine.
+    /// It would end a handshake with an unknown key, so this call shows none.
+    boolean isAlive(Duration timeout) {
+        PinnedKeys expected = new PinnedKeys();
+        expected.set(keys);
+        StatusOr<Incarnation> response =
+                call(
+                        TlsChannelCredentials.newBuilder().trustManager(expected).build(),
+                        timeout,
+                        agent -> agent.getIncarnation(GetIncarnationRequest.getDefaultInstance()));
+        return response.getStatus().getCode() == Status.Code.UNAUTHENTICATED;
     }
 
     Responder identify(MemberTls tls, ByteString incarnation) {

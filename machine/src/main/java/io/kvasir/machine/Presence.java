@@ -60,7 +60,7 @@ final class Presence implements AutoCloseable {
     private static final int ANNOUNCED_TO_MAX = 3;
 
     /// The time for which a JVM remembers a name's address.
-    private static final Duration DNS_CACHE = Duration.ofSeconds(30);
+    static final Duration DNS_CACHE = Duration.ofSeconds(30);
 
     private final MachineDirectory directory;
     private final MachineSettings settings;

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// A roll call of a machine's peers, for a take-over. It changes no file, and needs neither a
 /// control plane nor a running machine.
@@ -26,19 +28,27 @@ public final class Survivors {
     private final Members known;
 
     private final Map<String, Members> responses = new LinkedHashMap<>();
+    private final List<String> alive;
     private final BooleanSupplier hasLeader;
+    private final Supplier<List<String>> withoutVote;
 
     /// @param responses the lists of the peers that have responded, by id
+    /// @param alive the peers that have proved their keys, whether or not they accept this one's
     /// @param hasLeader whether the known list's control plane has a leader; may take seconds
+    /// @param withoutVote the appointed machines that are known to have no vote; may take seconds
     public Survivors(
             Machine self,
             MemberList known,
             Map<String, MemberList> responses,
-            BooleanSupplier hasLeader) {
+            List<String> alive,
+            BooleanSupplier hasLeader,
+            Supplier<List<String>> withoutVote) {
         this.self = self;
         this.known = new Members(known);
         responses.forEach((id, list) -> this.responses.put(id, new Members(list)));
+        this.alive = List.copyOf(alive);
         this.hasLeader = hasLeader;
+        this.withoutVote = withoutVote;
     }
 
     /// Like [#find], but calls a silent member several times. The first TLS handshake of a process
@@ -80,30 +90,48 @@ public final class Survivors {
         Machine self = directory.self();
         tls.admit(known.keys());
         Map<String, CompletableFuture<Optional<Members>>> calls = new LinkedHashMap<>();
+        Map<String, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
         for (Machine each : known.current()) {
             if (!each.getId().equals(self.getId())) {
                 calls.put(
                         each.getId(),
                         CompletableFuture.supplyAsync(
                                 () -> ask(each, tls, attempts), Thread::startVirtualThread));
+                probes.put(
+                        each.getId(),
+                        CompletableFuture.supplyAsync(
+                                () -> isAlive(each, attempts), Thread::startVirtualThread));
             }
         }
         Map<String, MemberList> responses = new LinkedHashMap<>();
         calls.forEach((id, call) -> call.join().ifPresent(each -> responses.put(id, each.list())));
-        return new Survivors(self, known.list(), responses, () -> hasLeader(directory, known));
+        probes.values().removeIf(probe -> !probe.join());
+        return new Survivors(
+                self,
+                known.list(),
+                responses,
+                List.copyOf(probes.keySet()),
+                () -> withTls(directory, known, known::hasLeader),
+                () -> withTls(directory, known, known::withoutVote));
     }
 
-    private static boolean hasLeader(MachineDirectory directory, Members known) {
+    private static <R> R withTls(
+            MachineDirectory directory, Members known, Function<MemberTls, R> call) {
         try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
             MemberTls tls = new MemberTls(material);
             tls.admit(known.keys());
-            return known.hasLeader(tls);
+            return call.apply(tls);
         }
     }
 
     private static Optional<Members> ask(Machine peer, MemberTls tls, int attempts) {
         Optional<Members> response = Members.ask(peer, tls);
         return response.isEmpty() && attempts > 1 ? ask(peer, tls, attempts - 1) : response;
+    }
+
+    private static boolean isAlive(Machine peer, int attempts) {
+        return Peer.of(peer).isAlive(Members.TIMEOUT)
+                || (attempts > 1 && isAlive(peer, attempts - 1));
     }
 
     public String self() {
@@ -123,6 +151,7 @@ public final class Survivors {
         return known.current();
     }
 
+    /// The peers that have not given their list. Only those that pass [#requireSilent] may be lost.
     public List<String> silent() {
         return members().stream()
                 .map(Machine::getId)
@@ -130,9 +159,27 @@ public final class Survivors {
                 .toList();
     }
 
-    /// @throws InvalidArgumentException if one of these machines has responded
+    /// A member that was off while this machine joined rejects its key. Giving that member up would
+    /// let each of the two take over alone.
+    ///
+    /// @throws InvalidArgumentException if a peer runs, but has not given its list
+    public void requireAccepted() {
+        List<String> rejecting = alive.stream().filter(id -> !responses.containsKey(id)).toList();
+        if (!rejecting.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "these members run, but do not accept this machine's key: "
+                            + String.join(", ", rejecting)
+                            + ". They may have missed its join. Do not take over there; see docs/DISASTER-RECOVERY.md#if-the-command-stops");
+        }
+    }
+
+    /// @throws InvalidArgumentException if one of these machines has responded, even with a
+    ///   rejection
     public void requireSilent(Collection<String> lost) {
-        List<String> back = lost.stream().filter(responses::containsKey).toList();
+        List<String> back =
+                lost.stream()
+                        .filter(id -> responses.containsKey(id) || alive.contains(id))
+                        .toList();
         if (!back.isEmpty()) {
             throw new InvalidArgumentException(
                     "the take-over is canceled, because there is a response from "
@@ -172,10 +219,18 @@ public final class Survivors {
 
     /// Whether the control plane cannot get a quorum without these machines, and has no leader.
     public boolean isControlPlaneLost(Collection<String> lost) {
-        List<Machine> appointed = known.controlPlanes();
-        return 2 * appointed.stream().filter(each -> lost.contains(each.getId())).count()
-                        >= appointed.size()
+        List<String> appointed = known.controlPlanes().stream().map(Machine::getId).toList();
+        long gone = appointed.stream().filter(lost::contains).count();
+        // An appointment precedes the vote, so the survivors may be unable to elect anybody.
+        return gone > 0
+                && (2 * gone >= appointed.size()
+                        || 2 * gone >= appointed.size() - withoutVote.get().size())
                 && !hasLeader.getAsBoolean();
+    }
+
+    /// Whether the machine has the control plane's state, and with it the authority's key.
+    public boolean hasAuthority(Machine machine) {
+        return machine.getAppointment() > 0 && !withoutVote.get().contains(machine.getId());
     }
 
     /// The survivor that is to run the new control plane. All survivors choose the same, so two

@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileOwnerAttributeView;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +40,7 @@ public final class TakeOverFile implements AutoCloseable {
     private static final long COMMAND_BYTE = 0;
     private static final long REQUEST_BYTE = 1;
     private static final int BYTES_MAX = 64 << 10;
+    private static final Duration FRESH_MAX = Duration.ofDays(1);
 
     /// The file's lines, in this order.
     ///
@@ -91,6 +94,17 @@ public final class TakeOverFile implements AutoCloseable {
             return Request.parse(channel);
         } catch (NoSuchFileException none) {
             return Optional.empty();
+        }
+    }
+
+    /// Whether the file was written so long ago that it says nothing about who has survived. A date
+    /// far in the future counts too, because the clock may have been corrected since.
+    public static boolean isOutdated(MachineDirectory directory, Instant now) throws IOException {
+        try {
+            Instant written = Files.getLastModifiedTime(directory.file(NAME)).toInstant();
+            return Duration.between(written, now).abs().compareTo(FRESH_MAX) > 0;
+        } catch (NoSuchFileException none) {
+            return false;
         }
     }
 

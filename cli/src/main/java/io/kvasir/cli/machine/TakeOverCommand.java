@@ -12,6 +12,7 @@ import io.kvasir.machine.Survivors;
 import io.kvasir.machine.TakeOverFile;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +101,7 @@ public final class TakeOverCommand implements Callable<Integer> {
         return TakeOverPlan.of(
                 Survivors.findWithRetries(directory),
                 unfinished,
+                TakeOverFile.isOutdated(directory, Instant.now()),
                 alsoLost,
                 SurvivingMaps.readable(
                         MachineRecovery.maps(directory, screen::warn), screen::warn));

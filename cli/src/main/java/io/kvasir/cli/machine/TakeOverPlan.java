@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 /// @param lost the members whose keys are to be revoked
 /// @param awaited the silent members that an unfinished take-over counts as survivors
 /// @param successor the survivor that gets the new control plane; empty if the present one stays
+/// @param losesAuthority whether the successor lacks the authority's key
 /// @param isResumed whether an earlier command has not finished
 record TakeOverPlan(
         String self,
@@ -32,6 +33,7 @@ record TakeOverPlan(
         List<String> lost,
         List<String> awaited,
         Optional<Machine> successor,
+        boolean losesAuthority,
         boolean isResumed,
         MapUpdate map) {
     private static final int TABLES_NAMED_MAX = 20;
@@ -47,10 +49,29 @@ record TakeOverPlan(
     }
 
     /// A repeated command keeps to the lost machines of the first, because a survivor may be silent
-    /// only while it restarts for the new control plane.
+    /// only while it restarts for the new control plane. After an outdated command, a new disaster
+    /// is judged afresh. Without one, that command is still continued, because its control plane
+    /// may be empty.
     ///
+    /// @param isOutdated whether the unfinished command ran long ago
     /// @param alsoLost members that have been lost since the first command
     static TakeOverPlan of(
+            Survivors survivors,
+            Optional<TakeOverFile.Request> unfinished,
+            boolean isOutdated,
+            List<String> alsoLost,
+            MapUpdate map) {
+        survivors.requireAccepted();
+        if (isOutdated) {
+            TakeOverPlan fresh = of(survivors, Optional.empty(), alsoLost, map);
+            if (fresh.isNeeded()) {
+                return fresh;
+            }
+        }
+        return of(survivors, unfinished, alsoLost, map);
+    }
+
+    private static TakeOverPlan of(
             Survivors survivors,
             Optional<TakeOverFile.Request> unfinished,
             List<String> alsoLost,
@@ -94,6 +115,7 @@ record TakeOverPlan(
                 lost,
                 silent.stream().filter(id -> !lost.contains(id)).toList(),
                 successor,
+                successor.filter(each -> !survivors.hasAuthority(each)).isPresent(),
                 earlier.isPresent(),
                 map);
     }
@@ -151,7 +173,7 @@ record TakeOverPlan(
         printTables(out, Fate.REPLACED);
         print(out, Fate.EMPTIED, "ALL items of %s without a surviving replica");
         printTables(out, Fate.EMPTIED);
-        if (successor.filter(each -> each.getAppointment() == 0).isPresent()) {
+        if (losesAuthority) {
             out.println("  the authority's key, so all clients will need a new ca.crt");
         }
         if (!awaited.isEmpty()) {

@@ -33,7 +33,10 @@ class TakeOverPlanTest {
     private final Map<String, MemberList> responses = new LinkedHashMap<>();
     private MemberList stored = BEFORE;
     private Optional<Request> unfinished = Optional.empty();
+    private boolean isOutdated;
     private boolean hasLeader;
+    private List<String> alive = List.of();
+    private List<String> withoutVote = List.of();
 
     @Test
     void isNeedlessWhileEverythingHasAQuorum() {
@@ -135,6 +138,41 @@ class TakeOverPlanTest {
         assertThat(planOn(1).isNeeded()).isFalse();
     }
 
+    @Test
+    void doesNotGiveUpAMemberThatRejectsThisMachine() {
+        alive = ids(2);
+
+        assertThatThrownBy(() -> planOn(5)).hasMessageContaining("this machine's key: machine-2");
+    }
+
+    @Test
+    void appointedSurvivorsWithoutVotesAreNoQuorum() {
+        respond(BEFORE, 1, 3, 4, 5);
+        withoutVote = ids(3, 4);
+
+        assertThat(planOn(4).successor().map(Machine::getId)).contains("machine-3");
+        assertThat(text(planOn(4))).contains("a new ca.crt");
+    }
+
+    @Test
+    void judgesANewDisasterAfreshAfterAnOutdatedCommand() {
+        interrupted(2);
+        isOutdated = true;
+
+        assertThat(planOn(1).lost()).isEqualTo(ids(2, 3, 4, 5));
+        assertThat(planOn(1).awaited()).isEmpty();
+    }
+
+    @Test
+    void continuesAnOutdatedCommandWithoutGivingUpMoreIfThereIsAQuorum() {
+        interrupted();
+        isOutdated = true;
+        respond(BEFORE, 2, 3, 4);
+
+        assertThat(planOn(1).isNeeded()).isTrue();
+        assertThat(planOn(1).lost()).isEmpty();
+    }
+
     private void respond(MemberList list, int... machines) {
         ids(machines).forEach(id -> responses.put(id, list));
     }
@@ -151,8 +189,9 @@ class TakeOverPlanTest {
         addTable(map, "Low", 1, 2, 3);
         addTable(map, "High", 3, 4, 5);
         return TakeOverPlan.of(
-                new Survivors(self, stored, others, () -> hasLeader),
+                new Survivors(self, stored, others, alive, () -> hasLeader, () -> withoutVote),
                 unfinished,
+                isOutdated,
                 ids(alsoLost),
                 map.build());
     }

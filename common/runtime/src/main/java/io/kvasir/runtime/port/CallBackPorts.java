@@ -24,6 +24,7 @@ public final class CallBackPorts {
     private static final int TIMEOUT_MILLIS = 3_500;
 
     private static final int ADDRESSES_PER_NAME_MAX = 8;
+    private static final String UNREACHABLE = " cannot reach this process at ";
 
     private CallBackPorts() {}
 
@@ -115,7 +116,14 @@ public final class CallBackPorts {
 
     /// The reason to give to a machine whose ports are unreachable.
     public static String advice(String caller, String host, List<Integer> ports) {
-        return "%s cannot reach this process at %s, on the ports %s; let the members through this machine's firewall, or pass a --host that leads here"
-                .formatted(caller, host, ports);
+        return caller
+                + UNREACHABLE
+                + "%s, on the ports %s; let the members through this machine's firewall, or pass a --host that leads here"
+                        .formatted(host, ports);
+    }
+
+    /// Whether a rejection is that of [#advice].
+    public static boolean isAdvice(String reason) {
+        return reason.contains(UNREACHABLE);
     }
 }
