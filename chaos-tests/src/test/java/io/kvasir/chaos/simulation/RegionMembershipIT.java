@@ -70,6 +70,41 @@ class RegionMembershipIT {
     }
 
     @Test
+    void leavingReplicaKeepsTheLastCopyUntilALostPeerIsRemoved() {
+        start(b);
+        world.isolate(List.of(a));
+        operator.deleteTable(a);
+        loseTable(b);
+        assertThat(a.isOpen()).isTrue();
+
+        operator.remove(a, b);
+        await(() -> a.table().isEmpty());
+    }
+
+    @Test
+    void leavingReplicaPassesOnTheWritesOfALostPeer() {
+        start(b, c);
+        world.cut(b, c);
+        write(b, 1, PUT);
+        await(() -> RegionHistory.has(a, 1));
+        world.isolate(List.of(b));
+        operator.remove(a, a);
+        loseTable(b);
+        assertThat(a.isOpen()).as("c lacks the write").isTrue();
+
+        world.atomically(() -> c.routers.membership().remove(SimulatedRegion.TABLE, "b", true));
+        await(() -> a.table().isEmpty());
+        assertThat(RegionHistory.has(c, 1)).isTrue();
+    }
+
+    /// Has the region return as an empty one.
+    private void loseTable(SimulatedRegion region) {
+        world.atomically(() -> region.table().ifPresent(region::delete));
+        world.heal();
+        world.rounds(ROUNDS);
+    }
+
+    @Test
     void deletesTheTableEverywhereIfAllRegionsDo() {
         start(b, c);
         world.isolate(List.of(a));

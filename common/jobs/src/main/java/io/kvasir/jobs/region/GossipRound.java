@@ -107,7 +107,9 @@ record GossipRound(
         }
         List<GroupMember> peers = heirs(replica);
         if (peers.stream().anyMatch(peer -> peer.getPhase() == Phase.ACTIVE)) {
-            return replica.with(replica.state().toBuilder().setDeleted(true));
+            return hasLostPeer(replica)
+                    ? replica
+                    : replica.with(replica.state().toBuilder().setDeleted(true));
         }
         return peers.stream().allMatch(peer -> hasAllWrites(replica, replica.self(), peer))
                 ? replica.advanced(replica.id(), Phase.REMOVED)
@@ -118,7 +120,15 @@ record GossipRound(
         return replica.phase() == Phase.LEAVING
                 && replica.isDisposable()
                 && replica.areRulesApplied()
-                && (replica.isUnopened() || isDrained(replica));
+                && (replica.isUnopened() || (isDrained(replica) && !hasLostPeer(replica)));
+    }
+
+    /// Whether a peer's table is gone although it never left, as when an empty cluster has replaced
+    /// its region. This replica may have the last copy of its items, so it deletes nothing until an
+    /// operator has removed that peer. `Regions.tla` does not model the loss of a table.
+    private boolean hasLostPeer(LocalReplica replica) {
+        return replica.peers().stream()
+                .anyMatch(peer -> peer.getPhase() == Phase.ACTIVE && isGone(peer));
     }
 
     /// Whether all peers have this replica's last write, and know that it leaves.
