@@ -7,6 +7,7 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,7 +51,34 @@ public final class ServerChecks {
                 .problem(snapshot.state().config())
                 .ifPresent(checks.problems::add);
         checks.problems.addAll(new ArchiveChecks(servers).problems());
+        checks.checkLinks();
         return checks.problems;
+    }
+
+    /// Only a warning, because this cluster still serves, and the fault may be the other region's.
+    private void checkLinks() {
+        Map<String, List<CheckedServer>> broken = index(SelfCheck::getBrokenLinksList);
+        broken.values().forEach(routers -> routers.removeIf(each -> !each.server().getAlive()));
+        broken.values().removeIf(List::isEmpty);
+        if (broken.isEmpty()) {
+            return;
+        }
+        String reason =
+                broken.entrySet().stream()
+                        .map(link ->
+                                "the link to region %s fails on %s"
+                                        .formatted(
+                                                link.getKey(),
+                                                CheckedServer.named(link.getValue())))
+                        .collect(Collectors.joining("; ", "warning: ", ""));
+        problems.add(
+                HealthReports.degraded(
+                                "region-link-down",
+                                reason,
+                                "run `kvasir region list` in both regions for the reason, and check that their machines reach each other's grpc-port")
+                        .toBuilder()
+                        .setVerdict(HealthReport.Verdict.HEALTHY)
+                        .build());
     }
 
     private void checkReachability(ClusterSnapshot snapshot) {

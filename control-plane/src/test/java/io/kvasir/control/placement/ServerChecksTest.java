@@ -94,6 +94,18 @@ class ServerChecksTest {
                         "HEALTHY file-rejected: warning: node a could not reload tls-certificate, and the previous version stays in use");
     }
 
+    @Test
+    void aBrokenLinkOfALiveRouterIsAWarning() {
+        CheckedServer dead = server("router", "a", check().addBrokenLinks("eu"));
+        var alive =
+                new CheckedServer(dead.server().toBuilder().setAlive(true).build(), dead.check());
+
+        assertThat(found(alive))
+                .containsExactly(
+                        "HEALTHY region-link-down: warning: the link to region eu fails on router a (h:1)");
+        assertThat(found(dead)).isEmpty();
+    }
+
     private CheckedServer missing(int node) {
         return server("router", "a", check().addUnreachableNodes(cluster.node(node).value()));
     }

@@ -327,6 +327,7 @@ public final class Router implements AutoCloseable {
         shared.metrics.gauge(
                 "kvasir.change.watches", "Open change stream watches", changes::watches);
         Optional<RegionLinker> linker = host.memberTls().map(_ -> parts.add(linker(shared)));
+        linker.ifPresent(links -> own.addCheck(links::check));
         Stream<BindableService> services =
                 Stream.of(
                         dataService,

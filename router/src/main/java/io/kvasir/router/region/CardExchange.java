@@ -25,6 +25,10 @@ final class CardExchange implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CardExchange.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final Contact NONE = new Contact("no call has completed yet", "");
+    private static final Contact WORKING = new Contact("", "");
+
+    /// A card can name any address, so the reason for a failure would let its region scan ports.
+    private static final String UNDISCLOSED = "`kvasir region list` shows the reason there";
 
     private final LinkStore store;
     private final MultiRegion regions;
@@ -64,6 +68,14 @@ final class CardExchange implements AutoCloseable {
 
     Contact contact(String region) {
         return contacts.getOrDefault(region, NONE);
+    }
+
+    /// The regions whose last exchange showed a problem in either direction.
+    List<String> broken() {
+        return store.copy().links().stream()
+                .map(LinkBook::region)
+                .filter(region -> !contacts.getOrDefault(region, WORKING).equals(WORKING))
+                .toList();
     }
 
     private void round() {
@@ -158,7 +170,7 @@ final class CardExchange implements AutoCloseable {
         return before.getToken().equals(now.getToken());
     }
 
-    private void record(String region, Contact contact) {
+    void record(String region, Contact contact) {
         Contact before = contact(region);
         contacts.put(region, contact);
         if (threads.isShutdown()) {
@@ -189,7 +201,7 @@ final class CardExchange implements AutoCloseable {
         return ExchangeCardsResponse.newBuilder()
                 .setCard(book.card(link))
                 .setStored(link.getPeer())
-                .setProblem(contact(caller.region()).outbound)
+                .setProblem(contact(caller.region()).outbound.isEmpty() ? "" : UNDISCLOSED)
                 .build();
     }
 

@@ -142,7 +142,7 @@ public final class MultiRegion implements AutoCloseable {
     /// @param forwarded handles the requests of [#forward], and must confine them to the given
     ///   table
     public BindableService service(BiFunction<TableName, byte[], byte[]> forwarded) {
-        return new RegionLinkService(new LocalPeer(region), forwarded);
+        return RegionLinkService.of(new LocalPeer(region), forwarded);
     }
 
     /// Sends a request to a table's replica and waits for the response; empty unless `target` is

@@ -1,7 +1,14 @@
 package io.kvasir.router.region;
 
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
 import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.jobs.region.LocalPeer;
@@ -20,7 +27,9 @@ import io.kvasir.proto.internal.v1.PeerReport;
 import io.kvasir.proto.internal.v1.PeerWatchRequest;
 import io.kvasir.proto.internal.v1.PeerWatchResponse;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,50 +39,70 @@ import org.slf4j.LoggerFactory;
 final class RegionLinkService extends RegionLinkGrpc.RegionLinkImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(RegionLinkService.class);
 
+    /// The caller's region, if it has sent a link's secret. Access control verifies that secret.
+    private static final Context.Key<String> LINKED = Context.key("linked-region");
+
     private final LocalPeer local;
     private final BiFunction<TableName, byte[], byte[]> forwarded;
 
-    RegionLinkService(LocalPeer local, BiFunction<TableName, byte[], byte[]> forwarded) {
+    private RegionLinkService(LocalPeer local, BiFunction<TableName, byte[], byte[]> forwarded) {
         this.local = local;
         this.forwarded = forwarded;
     }
 
+    static BindableService of(LocalPeer local, BiFunction<TableName, byte[], byte[]> forwarded) {
+        RegionLinkService service = new RegionLinkService(local, forwarded);
+        return () -> ServerInterceptors.intercept(service, new LinkedCaller());
+    }
+
+    private static final class LinkedCaller implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            Context context =
+                    LinkCredentials.ofHeader(headers.get(GrpcPeer.AUTHORIZATION))
+                            .map(link -> Context.current().withValue(LINKED, link.region()))
+                            .orElseGet(Context::current);
+            return Contexts.interceptCall(context, call, headers, next);
+        }
+    }
+
     @Override
     public void join(PeerJoinRequest request, StreamObserver<PeerReport> observer) {
-        respond(observer, () -> local.join(request));
+        serve(observer, peer -> peer.join(request));
     }
 
     @Override
     public void gossip(PeerGossipRequest request, StreamObserver<PeerReport> observer) {
-        respond(observer, () -> local.gossip(request));
+        serve(observer, peer -> peer.gossip(request));
     }
 
     @Override
     public void cut(PeerReadRequest request, StreamObserver<PeerCuts> observer) {
-        respond(observer, () -> local.cut(request));
+        serve(observer, peer -> peer.cut(request));
     }
 
     @Override
     public void scan(PeerReadRequest request, StreamObserver<PeerPage> observer) {
-        respond(observer, () -> local.scan(request));
+        serve(observer, peer -> peer.scan(request));
     }
 
     @Override
     public void readLog(PeerReadRequest request, StreamObserver<PeerPage> observer) {
-        respond(observer, () -> local.readLog(request));
+        serve(observer, peer -> peer.readLog(request));
     }
 
     @Override
     public void watchLogs(PeerWatchRequest request, StreamObserver<PeerWatchResponse> observer) {
-        respond(observer, () -> local.watchLogs(request));
+        serve(observer, peer -> peer.watchLogs(request));
     }
 
     @Override
     public void forward(PeerForwardRequest request, StreamObserver<PeerForwardResponse> observer) {
-        respond(
+        serve(
                 observer,
-                () -> {
-                    local.requirePeer(request.getRoute());
+                peer -> {
+                    peer.requirePeer(request.getRoute());
                     byte[] response =
                             forwarded.apply(
                                     new TableName(request.getRoute().getTable()),
@@ -82,6 +111,11 @@ final class RegionLinkService extends RegionLinkGrpc.RegionLinkImplBase {
                             .setResponse(ByteString.copyFrom(response))
                             .build();
                 });
+    }
+
+    private <R> void serve(StreamObserver<R> observer, Function<LocalPeer, R> work) {
+        LocalPeer peer = Optional.ofNullable(LINKED.get()).map(local::calledBy).orElse(local);
+        respond(observer, () -> work.apply(peer));
     }
 
     static <R> void respond(StreamObserver<R> observer, Supplier<R> work) {

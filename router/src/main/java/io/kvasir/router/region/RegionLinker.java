@@ -11,6 +11,7 @@ import io.kvasir.proto.internal.v1.RedeemRegionTokenRequest;
 import io.kvasir.proto.internal.v1.RegionCard;
 import io.kvasir.proto.internal.v1.RegionCardsGrpc;
 import io.kvasir.proto.internal.v1.RegionToken;
+import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.internal.v1.StoredLinks.Link;
 import io.kvasir.proto.internal.v1.StoredLinks.Token;
 import io.kvasir.proto.v1.LinkedRegion;
@@ -61,6 +62,10 @@ public final class RegionLinker implements AutoCloseable {
     /// The service that other regions call.
     public BindableService service() {
         return new RegionCardsService(this, cards);
+    }
+
+    public void check(SelfCheck.Builder check) {
+        check.addAllBrokenLinks(cards.broken());
     }
 
     public String createToken(long validSeconds, Caller caller) {

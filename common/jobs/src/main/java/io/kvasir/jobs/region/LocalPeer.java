@@ -51,14 +51,29 @@ public final class LocalPeer implements Peer {
 
     private final Region region;
 
+    /// The region that the caller has proved to be; empty if it may speak for any member.
+    private final Optional<String> caller;
+
     public LocalPeer(Region region) {
+        this(region, Optional.empty());
+    }
+
+    private LocalPeer(Region region, Optional<String> caller) {
         this.region = region;
+        this.caller = caller;
+    }
+
+    /// The server for a caller with a link's secret, which speaks only for its own region's
+    /// members.
+    public LocalPeer calledBy(String linked) {
+        return new LocalPeer(region, Optional.of(linked));
     }
 
     @Override
     public PeerReport join(PeerJoinRequest request) {
         PeerRoute route = request.getRoute();
         TableName name = table(route);
+        requireCaller(request.getGroup(), route);
         for (GroupMember member : request.getGroup().getMembersList()) {
             if (member.getPhase() != Phase.REMOVED) {
                 var _ = region.peers().apply(member.getRegion());
@@ -113,6 +128,7 @@ public final class LocalPeer implements Peer {
                             if (!stored.id().equals(route.getTo())) {
                                 return stored;
                             }
+                            requireSender(stored, request);
                             LocalReplica informed =
                                     stored.informed(route.getFrom(), request.getGroup());
                             return request.getLeave()
@@ -122,12 +138,56 @@ public final class LocalPeer implements Peer {
                                     : informed;
                         });
         if (replica.id().equals(route.getTo())) {
-            return links.report(replica);
+            return disclosed(links.report(replica));
         }
         if (replica.state().getFormerList().contains(route.getTo())) {
             return PeerReport.newBuilder().setMember(route.getTo()).build();
         }
         throw notReplica(name);
+    }
+
+    /// A new member may introduce itself. A former replica still knows the ids that this takes, so
+    /// a linked region that was removed returns only once another member lists it.
+    private void requireSender(LocalReplica stored, PeerGossipRequest request) {
+        PeerRoute route = request.getRoute();
+        boolean isKnown = LocalReplica.member(stored.group(), route.getFrom()).isPresent();
+        requireCaller(isKnown ? stored.group() : request.getGroup(), route);
+        boolean wasRemoved =
+                stored.group().getMembersList().stream()
+                        .filter(member -> member.getPhase() == Phase.REMOVED)
+                        .anyMatch(member -> caller.equals(Optional.of(member.getRegion())));
+        if (!isKnown && wasRemoved && stored.phase() != Phase.REMOVED) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE,
+                    "table "
+                            + stored.table().name()
+                            + " does not list the new replica yet; if this lasts, add the replica again");
+        }
+    }
+
+    private void requireCaller(ReplicaGroup group, PeerRoute route) {
+        if (!isCaller(group, route)) {
+            throw new RequestFailedException(
+                    ErrorCode.PERMISSION_DENIED, "route.from is no member in the caller's region");
+        }
+    }
+
+    private boolean isCaller(ReplicaGroup group, PeerRoute route) {
+        return caller.isEmpty()
+                || caller.equals(
+                        LocalReplica.member(group, route.getFrom()).map(GroupMember::getRegion));
+    }
+
+    /// A linked region chooses the addresses that this one calls, so it must not learn why a call
+    /// failed.
+    private PeerReport disclosed(PeerReport report) {
+        return caller.isEmpty() || report.getError().isEmpty()
+                ? report
+                : report.toBuilder()
+                        .setError(
+                                "replication into %s fails; `kvasir table replica list` shows the reason there"
+                                        .formatted(region.name()))
+                        .build();
     }
 
     @Override
@@ -276,14 +336,15 @@ public final class LocalPeer implements Peer {
                 .filter(replica -> isReady(route, replica));
     }
 
-    private static boolean isReady(PeerRoute route, LocalReplica replica) {
+    private boolean isReady(PeerRoute route, LocalReplica replica) {
         return connects(route, replica)
                 && replica.generation() == route.getGeneration()
                 && replica.areRulesApplied();
     }
 
-    private static boolean connects(PeerRoute route, LocalReplica replica) {
+    private boolean connects(PeerRoute route, LocalReplica replica) {
         return replica.id().equals(route.getTo())
+                && isCaller(replica.group(), route)
                 && replica.members().stream()
                         .anyMatch(member -> member.getId().equals(route.getFrom()));
     }
