@@ -255,7 +255,8 @@ public final class Router implements AutoCloseable {
 
         core.connect(shared.tls.mode().dialsTls() ? HANDSHAKES_MAX : Duration.ZERO);
         RpcServer grpc = startGrpc(shared, host, own, console, parts);
-        // Before the readiness check, which must not pass while a client's port is closed.
+        // Open this port before the admin port, whose readiness check must not pass until clients
+        // can connect to both APIs.
         HttpServer dynamodb = parts.add(startDynamoDb(shared));
         ServerHost.HttpPort http = parts.add(startAdmin(shared, host, registry));
         own.listensOn(config.host(), grpc.port(), http.port());
@@ -396,7 +397,8 @@ public final class Router implements AutoCloseable {
                 () -> shared.core.map().tables());
     }
 
-    /// Only a separate router serves gRPC's health and reflection to anyone.
+    /// Under `kvasir start`, gRPC's health and reflection services require credentials. A separate
+    /// router serves them to anyone.
     private static List<ServerInterceptor> interceptors(Shared shared, ServerHost host) {
         List<ServerInterceptor> interceptors = new ArrayList<>(GrpcTracing.of(shared.tracing));
         interceptors.add(new ResponseAccounting(shared.unsent, shared.network::disconnect));
@@ -507,7 +509,8 @@ public final class Router implements AutoCloseable {
                 data,
                 new StatementService(data, core.tables()::serving, threads),
                 dispatcher,
-                // Past the connection's maximum age, which jitter extends by at most a tenth.
+                // An `Exchange` call is renewed at 1.2 times the connection's maximum age. gRPC's
+                // jitter adds at most a tenth to that age, so the new call gets a new connection.
                 config.grpcConnectionAge().multipliedBy(6).dividedBy(5),
                 System::nanoTime);
     }

@@ -177,7 +177,8 @@ public record BackupSetupEditor(
         if (active.getLocation().equals(next.getLocation())) {
             return true;
         }
-        // Under a second name, the archive would lack the key, and its tables' recovery would stop.
+        // Reject a location that the setting `archives` lists under another name. That entry would
+        // lack the new key, so point-in-time recovery would stop for the tables that use it.
         for (String entry : setting) {
             String name = Archives.nameOf(entry);
             require(
@@ -212,7 +213,8 @@ public record BackupSetupEditor(
                 .toList();
     }
 
-    /// Adds what only the archive still knows, if a recovery has lost the cluster's secrets.
+    /// Adds the keys and the progress of a rebuild from the setup that is stored in the archive.
+    /// After a recovery that has lost the cluster's secrets, only the archive has them.
     private static BackupSetup resumed(ArchiveMarks marks, BackupSetup next) {
         ArchiveMarks.Listing listing = marks.list();
         if (!listing.hasSetup() || marks.missingKey(listing).isPresent()) {
@@ -267,7 +269,9 @@ public record BackupSetupEditor(
         return true;
     }
 
-    /// A router that is down cannot be asked, and must not prevent the rotation after its loss.
+    /// Waits until all routers have passed their test of the proposed setup. Unreachable routers
+    /// are ignored, because the loss of a machine is a reason to rotate the key, and must not
+    /// prevent it.
     private void requirePassed(Deadline end) {
         while (true) {
             List<ServerProgress> failing =
@@ -336,7 +340,8 @@ public record BackupSetupEditor(
         }
     }
 
-    /// The archive has confirmed the keys, so secrets that a recovery has lost may be replaced.
+    /// Replaces the cluster's secret `backup`, even if a recovery has marked the secrets as lost.
+    /// That is safe here, because the keys have been checked against the archive.
     private List<ServerProgress> replace(HeldBackupSetup expected, HeldBackupSetup next) {
         return secrets.replaceLost(
                 ClusterSecrets.BACKUP, entry(expected), entry(next), CALL_TIMEOUT);
@@ -351,7 +356,8 @@ public record BackupSetupEditor(
         try {
             return backups.read(caller.withDeadline(share(caller.deadline(), 3)), access);
         } catch (RequestFailedException e) {
-            // The client would repeat the call until its deadline, although the store has decided.
+            // Make the error final. A client retries these codes until its deadline, although the
+            // archive's store would fail in the same way each time.
             throw e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.DEADLINE_EXCEEDED
                     ? new RequestFailedException(
                             ErrorCode.PRECONDITION_FAILED,
