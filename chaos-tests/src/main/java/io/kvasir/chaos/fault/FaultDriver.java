@@ -56,7 +56,9 @@ public final class FaultDriver {
                     FaultKind.COPY_SLOW,
                     FaultKind.DISK_HUNG,
                     FaultKind.DISK_FULL,
-                    FaultKind.PACKET_LOSS);
+                    FaultKind.PACKET_LOSS,
+                    FaultKind.MACHINE_WIPE,
+                    FaultKind.MACHINE_MOVE);
 
     private static final Duration LONG_RUN = Duration.ofMinutes(10);
     private static final int UNPAIRED_ONE_IN = 3;

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A gRPC client that pulls snapshots from other nodes' transfer services.
 public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
@@ -57,7 +58,7 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
         this(addresses, cluster, credentials, STALL_TIMEOUT);
     }
 
-    /// @param stallTimeout the longest wait for a chunk
+    /// @param stallTimeout the longest wait without any data
     GrpcSnapshotSource(
             Function<NodeId, Optional<String>> addresses,
             ClusterIdCheck cluster,
@@ -170,9 +171,11 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
                         .apply(node)
                         .orElseThrow(() ->
                                 new IOException("the address of node " + node + " is unknown"));
+        ArrivingBytes arriving = new ArrivingBytes();
         ManagedChannel channel =
                 Dialer.channel(address, credentials, NettyChannelBuilder::forTarget)
                         .maxInboundMessageSize(RpcServer.MESSAGE_BYTES_MAX)
+                        .intercept(arriving)
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();
         long waitMs =
@@ -181,7 +184,7 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
         try {
             var stream = send.apply(ReplicaTransferGrpc.newBlockingV2Stub(channel));
             ReplicaChunk chunk;
-            while ((chunk = stream.read(waitMs, TimeUnit.MILLISECONDS)) != null) {
+            while ((chunk = next(stream, arriving, waitMs)) != null) {
                 chunks.accept(chunk);
             }
             stalls.remove(partition);
@@ -204,6 +207,24 @@ public final class GrpcSnapshotSource implements SnapshotSource, SealedSource {
                     : new IOException(failure, e);
         } finally {
             channel.shutdownNow();
+        }
+    }
+
+    /// Waits for as long as the next chunk keeps arriving.
+    ///
+    /// @return null at the end of the stream
+    private static @Nullable ReplicaChunk next(
+            BlockingClientCall<?, ReplicaChunk> stream, ArrivingBytes arriving, long waitMs)
+            throws InterruptedException, StatusException, TimeoutException {
+        while (true) {
+            long before = arriving.count();
+            try {
+                return stream.read(waitMs, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (arriving.count() == before) {
+                    throw e;
+                }
+            }
         }
     }
 }

@@ -90,9 +90,12 @@ class OutgoingSnapshotTest {
         private final ServerSocket listener;
         private final int to;
         private final int bytesMax;
+        private final Duration pause;
         private int connections;
 
-        BadLine(int to, int bytesMax) throws IOException {
+        /// @param pause after each 8 KB from the source
+        BadLine(int to, int bytesMax, Duration pause) throws IOException {
+            this.pause = pause;
             this.to = to;
             this.bytesMax = bytesMax;
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -108,16 +111,17 @@ class OutgoingSnapshotTest {
                 try {
                     Socket receiver = listener.accept();
                     Socket source = new Socket(InetAddress.getLoopbackAddress(), to);
-                    Thread.ofVirtual().start(() -> pass(receiver, source, Integer.MAX_VALUE));
+                    Thread.ofVirtual()
+                            .start(() -> pass(receiver, source, Integer.MAX_VALUE, Duration.ZERO));
                     int most = ++connections > BREAKS ? Integer.MAX_VALUE : bytesMax;
-                    Thread.ofVirtual().start(() -> pass(source, receiver, most));
+                    Thread.ofVirtual().start(() -> pass(source, receiver, most, pause));
                 } catch (IOException e) {
                     return;
                 }
             }
         }
 
-        private static void pass(Socket from, Socket to, int bytesMax) {
+        private static void pass(Socket from, Socket to, int bytesMax, Duration pause) {
             try (from;
                     to;
                     InputStream in = from.getInputStream();
@@ -129,8 +133,9 @@ class OutgoingSnapshotTest {
                         read = in.read(buffer)) {
                     out.write(buffer, 0, read);
                     passed += read;
+                    Thread.sleep(pause);
                 }
-            } catch (IOException e) {
+            } catch (IOException | InterruptedException e) {
                 // One side is gone, and so is the other now.
             }
         }
@@ -145,7 +150,11 @@ class OutgoingSnapshotTest {
         List<Long> taken = new ArrayList<>();
         try (RpcServer source =
                         RpcServer.start("127.0.0.1", 0, List.of(new Source(keptNanos)), List.of());
-                BadLine line = new BadLine(source.port(), CHUNKS * CHUNK_BYTES / (BREAKS + 2))) {
+                BadLine line =
+                        new BadLine(
+                                source.port(),
+                                CHUNKS * CHUNK_BYTES / (BREAKS + 2),
+                                Duration.ZERO)) {
             new GrpcSnapshotSource(
                             _ -> Optional.of("127.0.0.1:" + line.port()),
                             new ClusterIdCheck(Optional.empty()),
@@ -194,6 +203,32 @@ class OutgoingSnapshotTest {
                         .hasMessageEndingWith("for %d ms", waitedMs);
             }
         }
+    }
+
+    /// A second connection can get only a trickle of a congested link.
+    @Test
+    void waitsForAChunkThatKeepsArriving() throws Exception {
+        var single =
+                new ReplicaTransferGrpc.ReplicaTransferImplBase() {
+                    @Override
+                    public void pullReplica(
+                            PullReplicaRequest request, StreamObserver<ReplicaChunk> observer) {
+                        observer.onNext(chunk(7));
+                        observer.onCompleted();
+                    }
+                };
+        List<ReplicaChunk> taken = new ArrayList<>();
+        try (RpcServer source = RpcServer.start("127.0.0.1", 0, List.of(single), List.of());
+                BadLine line =
+                        new BadLine(source.port(), Integer.MAX_VALUE, Duration.ofMillis(400))) {
+            new GrpcSnapshotSource(
+                            _ -> Optional.of("127.0.0.1:" + line.port()),
+                            new ClusterIdCheck(Optional.empty()),
+                            TlsMaterial.PLAIN_TEXT,
+                            Duration.ofSeconds(4))
+                    .pull(new NodeId("source"), new PartitionId(1), 0, taken::add);
+        }
+        assertThat(taken).containsExactly(chunk(7));
     }
 
     @Test
