@@ -1,7 +1,6 @@
 package io.kvasir.control.app;
 
 import io.kvasir.control.log.CommandResult;
-import io.kvasir.control.machine.FleetPlanner;
 import io.kvasir.control.machine.FleetPlanner.Step;
 import io.kvasir.control.service.MaintenanceService.Voters;
 import io.kvasir.control.state.Command;
