@@ -1,5 +1,6 @@
 package io.kvasir.cli.backup;
 
+import io.kvasir.access.user.AccessKey;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -49,13 +50,18 @@ final class StoreCredentials {
     }
 
     @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it is null again without a console.
-    private static void ask(
-            BackupSetup.Builder setup, Map<String, String> environment, Screen screen) {
+    static void ask(BackupSetup.Builder setup, Map<String, String> environment, Screen screen) {
         String id = environment.getOrDefault("AWS_ACCESS_KEY_ID", "");
         String secret = environment.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
         if (!environment.getOrDefault("AWS_SESSION_TOKEN", "").isEmpty()) {
             throw new InvalidArgumentException(
                     "AWS_SESSION_TOKEN is set, so the credentials expire; use a permanent key, or add ?credentials=instance to the location");
+        }
+        if (AccessKey.isGeneratedId(id)) {
+            // `kvasir machine env` sets the same variables, and the store must not learn that key.
+            throw new InvalidArgumentException(
+                    "AWS_ACCESS_KEY_ID is %s, a key of Kvasir and not of the bucket; set it and AWS_SECRET_ACCESS_KEY to the bucket's key, unset both, or pass --credentials-file"
+                            .formatted(id));
         }
         @Nullable Console console = Screen.isInputTerminal() ? System.console() : null;
         if (!id.isEmpty() && !secret.isEmpty()) {

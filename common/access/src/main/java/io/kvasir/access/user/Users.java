@@ -32,7 +32,6 @@ public final class Users {
     private static final Pattern KEY_ID = Pattern.compile("[\\w.-]{3,128}");
     private static final Pattern SECRET = Pattern.compile("[!-~]{16,256}");
     private static final String BASIC = "Basic ";
-    private static final Pattern GENERATED_KEY_ID = Pattern.compile("KVAK[0-9A-F]{16}");
     private static final int FORMER_KEYS_MAX = 10_000;
     private static final User NOBODY =
             new User(new Identity(Identity.ANONYMOUS, Map.of(), List.of()), List.of());
@@ -158,8 +157,7 @@ public final class Users {
     /// Identifies a current or revoked key. Other text is dropped, as it may be a misplaced secret.
     public Claim claim(String keyId) {
         String owner = byKey(keyId).map(User::name).orElse(formerOwners.getOrDefault(keyId, ""));
-        boolean isGenerated =
-                GENERATED_KEY_ID.matcher(keyId).matches() || SessionCredentials.isKeyId(keyId);
+        boolean isGenerated = AccessKey.isGeneratedId(keyId) || SessionCredentials.isKeyId(keyId);
         return owner.isEmpty() && !isGenerated ? Claim.NONE : new Claim(owner, keyId);
     }
 
