@@ -159,6 +159,7 @@ If they are gone for good, make sure that they are off, and run%s:
 """
 the cluster serves again, but lacks copies until new machines have joined
 next: kvasir machine token
+If the machines share a join secret, it is revoked: see `kvasir machine accept-secret --help`
 Then update the clients, check the tables and rotate secrets: docs/DISASTER-RECOVERY.md#machines-of-kvasir-start
 """);
         return 0;
