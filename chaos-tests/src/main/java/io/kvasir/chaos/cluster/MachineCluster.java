@@ -1,5 +1,6 @@
 package io.kvasir.chaos.cluster;
 
+import io.kvasir.chaos.tls.Connections;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.transport.Credentials;
 import io.kvasir.launcher.Build;
@@ -18,7 +19,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The first start of a cluster whose processes are machines of `kvasir start`.
@@ -28,7 +28,7 @@ public record MachineCluster(DisposableCluster cluster) {
 
     /// Prepares the machines, their network and their disks, without starting them.
     public static DisposableCluster create(
-            Path directory, int count, Backend backend, boolean needsDisks) {
+            Path directory, int count, Backend backend, boolean needsDisks, Build build) {
         List<String> ports =
                 Stream.of(MachineSettings.Port.values())
                         .map(MachineSettings.Port::setting)
@@ -39,12 +39,14 @@ public record MachineCluster(DisposableCluster cluster) {
                 backend,
                 needsDisks,
                 List.of(),
-                Build.present());
+                build);
     }
 
-    /// Starts the machines in order, so that the cluster gives each the name of its process. The
-    /// run's direct clients borrow the first one's key.
-    public void start(Consumer<TlsFiles> member, Consumer<Credentials> user) throws IOException {
+    /// Starts the machines in order, so that the cluster gives each the name of its process.
+    ///
+    /// @param connections get the administrator's access key, and for direct clients the first
+    ///   machine's certificate
+    public void start(Connections connections) throws IOException {
         ServerProcess first = cluster.all().getFirst();
         first.change("initial-partitions", Integer.toString(cluster.all().size()));
         MachineDirectory directory = start(first);
@@ -74,8 +76,8 @@ public record MachineCluster(DisposableCluster cluster) {
                     "three control planes",
                     () -> client.describeCluster().getControlPlanesCount() == 3);
         }
-        member.accept(files);
-        user.accept(new Credentials(admin.getKey(), admin.getValue()));
+        connections.useTls(files, files, cluster.controlPlaneAddresses());
+        connections.authenticate(new Credentials(admin.getKey(), admin.getValue()));
     }
 
     /// Erases the whole directory of a stopped machine.

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.chaos.tls.Connections;
 import io.kvasir.launcher.Build;
 import java.io.File;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class OldVersionClients {
     /// @param work a directory for their output
     /// @return a description of the result
     /// @throws IllegalStateException if they found a violation
-    static String work(Build build, List<String> endpoints, Path work)
+    static String work(Build build, List<String> endpoints, Connections connections, Path work)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(build.toolCommand(List.of("-Xmx512m")));
         command.addAll(
@@ -36,9 +37,10 @@ final class OldVersionClients {
                         "--report",
                         work.resolve("report").toString()));
         Path output = Files.createDirectories(work).resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(command);
+        connections.lendTo(builder);
         Process process =
-                new ProcessBuilder(command)
-                        .redirectInput(new File("/dev/null"))
+                builder.redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();

@@ -1,5 +1,7 @@
 package io.kvasir.chaos.fault;
 
+import io.kvasir.proto.v1.HealthReport.Verdict;
+import io.kvasir.chaos.tls.Connections;
 import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
@@ -30,6 +32,10 @@ import java.util.regex.Pattern;
 /// A rolling upgrade, under load, of a cluster that started on another build. Servers switch to
 /// this build one by one, in an order that mixes old and new versions in every role. While the
 /// level is held, all roll back and upgrade again. After a failed step the rest is skipped.
+///
+/// A machine of `kvasir start` has all three roles, so it switches with the first of them. The same
+/// steps then upgrade the machines one at a time, roll the first back, and leave it as the last old
+/// server that holds the level down.
 public final class Upgrade {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
@@ -109,13 +115,19 @@ public final class Upgrade {
     }
 
     private void controlPlanesBeforeTheLastNode() throws InterruptedException, StepFailed {
+        ServerProcess old = cluster.nodes().getFirst();
         for (ServerProcess control : cluster.controlPlanes()) {
-            change(control, after);
+            if (!control.equals(old)) {
+                change(control, after);
+            }
+        }
+        if (leadingControlPlane().equals(old)) {
+            // Only a new leader knows the level that it must not reach.
+            restart(old, before, "its own data", () -> {});
         }
         if (rises()) {
-            String old = cluster.nodes().getFirst().name();
-            step("the level", Duration.ZERO, () -> stayedLow(old));
-            step("finalization", Duration.ZERO, () -> notFinalized(old));
+            step("the level", Duration.ZERO, () -> stayedLow(old.name()));
+            step("finalization", Duration.ZERO, () -> notFinalized(old.name()));
         }
     }
 
@@ -148,13 +160,13 @@ public final class Upgrade {
     }
 
     /// Runs the earlier build's clients against the cluster, after all other clients have stopped.
-    public void letEarlierClientsWork() throws InterruptedException {
+    public void letEarlierClientsWork(Connections connections) throws InterruptedException {
         driver.make(
                 FaultKind.UPGRADE,
                 new Fault(
                         "clients of the earlier build",
                         Duration.ZERO,
-                        () -> OldVersionClients.work(before, cluster.endpoints(), work),
+                        () -> OldVersionClients.work(before, cluster.endpoints(), connections, work),
                         () -> ""));
     }
 
@@ -200,6 +212,9 @@ public final class Upgrade {
                     launchWith(server, as);
                     server.start();
                     awaitReady(server);
+                    if (server.isMachine()) {
+                        awaitHealthy();
+                    }
                     return "runs %s build with %s, after %d s"
                             .formatted(
                                     as.equals(after) ? "this" : "the earlier",
@@ -209,7 +224,7 @@ public final class Upgrade {
     }
 
     private void launchWith(ServerProcess server, Build build) {
-        if (server.role() == Role.CONTROL_PLANE) {
+        if (cluster.controlPlanes().contains(server)) {
             server.change("hold-level", Optional.of("true").filter(_ -> build.equals(after)));
         }
         server.launchWith(server.launch().withBuild(build));
@@ -221,6 +236,19 @@ public final class Upgrade {
             server.awaitReplicas(READY_TIMEOUT);
         } else {
             server.awaitReady(READY_TIMEOUT);
+        }
+    }
+
+    /// What the runbook of `kvasir start` waits for. It includes the machine's control plane.
+    private void awaitHealthy() {
+        Optional<String> problem =
+                watch.awaitHealth(
+                        READY_TIMEOUT.toMillis(),
+                        report ->
+                                Optional.of(report.getProblemsList().toString())
+                                        .filter(_ -> report.getVerdict() != Verdict.HEALTHY));
+        if (problem.isPresent()) {
+            throw new IllegalStateException("the cluster is not healthy: " + problem.get());
         }
     }
 

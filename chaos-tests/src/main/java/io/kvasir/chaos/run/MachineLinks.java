@@ -29,10 +29,7 @@ record MachineLinks(DisposableRegions regions, Map<String, Connections> connecti
     void start() throws IOException {
         regions.prepareMachines();
         for (var region : regions.clusters().entrySet()) {
-            Connections own = connections(region.getKey());
-            List<String> controlPlanes = region.getValue().controlPlaneAddresses();
-            new MachineCluster(region.getValue())
-                    .start(files -> own.useTls(files, files, controlPlanes), own::authenticate);
+            new MachineCluster(region.getValue()).start(connections(region.getKey()));
             region.getValue().start();
         }
         var first = regions.clusters().firstEntry();

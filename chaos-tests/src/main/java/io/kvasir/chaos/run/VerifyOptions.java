@@ -78,14 +78,15 @@ public record VerifyOptions(
         }
         if ((allFeatures || topology.machines())
                 && (existing.isPresent()
-                        || upgradeFrom.isPresent()
+                        || (allFeatures && upgradeFrom.isPresent())
                         || tlsRollout
                         || topology.stretched()
                         || topology.clusters() > (allFeatures ? 1 : 2)
                         || backend == BackendKind.CONTAINERS)) {
             throw new InvalidArgumentException(
                     (allFeatures ? "all-features" : "machines")
-                            + " cannot be combined with --cluster, --upgrade-from,"
+                            + " cannot be combined with --cluster,"
+                            + (allFeatures ? " --upgrade-from," : "")
                             + " --tls-rollout, --regions"
                             + (allFeatures ? "" : " 3")
                             + ", --stretched or --backend containers");
@@ -168,16 +169,17 @@ public record VerifyOptions(
     DisposableCluster createCluster(Path directory, LocalLayout layout) {
         boolean needsDisks =
                 faults.stream().anyMatch(kind -> kind.needs() == FaultKind.Needs.LOOP_DISKS);
+        Build build = upgradeFrom.map(Build::in).orElse(Build.present());
         DisposableCluster cluster =
                 topology.machines()
-                        ? MachineCluster.create(directory, nodes, backend.make(), needsDisks)
+                        ? MachineCluster.create(directory, nodes, backend.make(), needsDisks, build)
                         : DisposableCluster.create(
                                 directory,
                                 layout,
                                 backend.make(),
                                 needsDisks,
                                 unsafe,
-                                upgradeFrom.map(Build::in).orElse(Build.present()));
+                                build);
         if (leaderLeases) {
             cluster.nodes().forEach(node -> node.change("leader-leases", "true"));
         }

@@ -91,12 +91,7 @@ public final class VerifyRun {
                 features = Optional.of(new AllFeatures(cluster, connections, options.work()));
             }
             if (options.topology().machines()) {
-                new MachineCluster(cluster)
-                        .start(
-                                files ->
-                                        connections.useTls(
-                                                files, files, cluster.controlPlaneAddresses()),
-                                connections::authenticate);
+                new MachineCluster(cluster).start(connections);
             }
             try (var _ = new WaitNotice(log, "the servers to start")) {
                 cluster.start();
@@ -151,7 +146,6 @@ public final class VerifyRun {
                         options.work().resolve("recovery-file"));
             }
             if ((features.isPresent() || options.topology().machines())
-                    && initialLevel.has(Level.BACKUP_SCHEDULES)
                     && options.unsafe().isEmpty()) {
                 workload.prepareSchedule();
             }
@@ -300,9 +294,9 @@ public final class VerifyRun {
             try (var _ = new WaitNotice(log, "the replicas' checksums")) {
                 replicas = snapshots.atRest();
             }
-            // The earlier build's clients use plain text.
+            // A TLS rollout has replaced the certificates that the run's clients began with.
             if (upgrade.isPresent() && !options.tlsRollout()) {
-                upgrade.get().letEarlierClientsWork();
+                upgrade.get().letEarlierClientsWork(connections);
             }
             if (features.isPresent()) {
                 features.get().check(recorder, watch);

@@ -129,6 +129,20 @@ public final class Connections implements Network, AutoCloseable {
         return user;
     }
 
+    /// Gives a `kvasir` command the certificate and the access key of these connections, if any.
+    public synchronized void lendTo(ProcessBuilder command) {
+        if (tls != null) {
+            TlsFiles files = tls.files();
+            command.command().add("--tls-authority=" + files.authority().orElseThrow());
+            command.command().add("--tls-certificate=" + files.certificate().orElseThrow());
+            command.command().add("--tls-key=" + files.key().orElseThrow());
+        }
+        user.ifPresent(key -> {
+            command.environment().put("KVASIR_ACCESS_KEY_ID", key.accessKeyId());
+            command.environment().put("KVASIR_SECRET_ACCESS_KEY", key.secret());
+        });
+    }
+
     /// Sends all further requests over TLS. Called at most once.
     public synchronized void useTls(TlsFiles router, TlsFiles member, List<String> controlPlanes) {
         Tls loaded =
