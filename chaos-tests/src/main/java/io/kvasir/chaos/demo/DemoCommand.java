@@ -1,5 +1,6 @@
 package io.kvasir.chaos.demo;
 
+import java.time.Duration;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -122,9 +123,7 @@ public final class DemoCommand {
         if (!(gigabytes >= 0.1 && gigabytes <= 1000)) {
             throw new InvalidArgumentException("gb is " + gigabytes + "; it must be 0.1 to 1000");
         }
-        if (rate < 1 || rate > 2000) {
-            throw new InvalidArgumentException("rate is " + rate + "; it must be 1 to 2000");
-        }
+        requireRate(rate);
         long bytes = (long) (gigabytes * BYTES_PER_GIGABYTE);
         return run(
                 directory,
@@ -132,6 +131,54 @@ public final class DemoCommand {
                 work -> RepairDemo.run(screen, work, bytes, rate),
                 this::printFigures,
                 /* json= */ false);
+    }
+
+    @Command(
+            name = "endurance",
+            description = {
+                "Run three machines of `kvasir start` without a restart, with new connections,"
+                        + " tokens, TTL, a stream, scheduled backups and certificate renewals."
+                        + " Print their memory, threads, open files and disk use.",
+                "Exit status 1 on a failed request, or if one of those still grows after the"
+                        + " first quarter of the run."
+            },
+            mixinStandardHelpOptions = true)
+    int runEndurance(
+            @Option(
+                            names = "--minutes",
+                            paramLabel = "N",
+                            defaultValue = "120",
+                            description = "The length of the run (default: 120).")
+                    int minutes,
+            @Option(
+                            names = "--rate",
+                            paramLabel = "N",
+                            defaultValue = "200",
+                            description = "Requests per second (default: 200).")
+                    int rate,
+            @Option(
+                            names = "--dir",
+                            paramLabel = "DIR",
+                            description = "The working directory (default: a temporary one).")
+                    @Nullable Path directory,
+            @Option(names = "--keep", description = "Keep data and logs.") boolean keep)
+            throws Exception {
+        if (minutes < 4 || minutes > 1440) {
+            throw new InvalidArgumentException("minutes is " + minutes + "; it must be 4 to 1440");
+        }
+        requireRate(rate);
+        return run(
+                directory,
+                keep,
+                work -> EnduranceDemo.run(screen, work, Duration.ofMinutes(minutes), rate),
+                this::printFigures,
+                /* json= */ false);
+    }
+
+    private static void requireRate(int rate) {
+        if (rate < 1 || rate > 2000) {
+            throw new InvalidArgumentException("rate is " + rate + "; it must be 1 to 2000");
+        }
     }
 
     private interface Demo {
