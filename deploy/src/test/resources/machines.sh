@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a scenario of `kvasir start` on machines that are network namespaces.
 #
-#   unshare --mount --net --pid --fork --kill-child --mount-proc machines.sh FOLDER KVASIR SCENARIO
+#   unshare --mount --net --pid --fork --kill-child --mount-proc machines.sh FOLDER KVASIR SCENARIO [ARGUMENT]
 #
 # FOLDER receives the machines' files. Nothing outside it is modified, and all processes end with this script.
 set -euo pipefail
@@ -379,7 +379,74 @@ full-disk() {
   stop_load
 }
 
-"$3"
+# The archive's path is part of the data, so it must be the same wherever that is unpacked.
+mount_archive() {
+  mkdir -p "$folder/archive"
+  mount --bind "$folder/archive" /mnt
+}
+
+# What every later release must show too. Machine 4 is the other region.
+shown() {
+  on 1 user export | grep -v '^#'
+  on 1 setting list | grep -oE '^(slow-request|backup-schedule) +[^ ]+' | tr -s ' '
+  for each in 1 4; do
+    on "$each" machine authority
+    on "$each" export Load - | sort
+  done
+}
+
+has_scheduled_backup() { on 1 backup list --json | jq -e '[.. | objects | select(.scheduled and .state == "AVAILABLE")] != []' >/dev/null; }
+has_replica() { [ "$(on 4 export Load - | wc -l)" = "$(wc -l <"$folder/acknowledged")" ]; }
+
+# Writes FOLDER/machines.tar.xz: three killed machines with users, backups on a schedule, and a table that a linked region shares.
+fixture() {
+  mount_archive
+  found
+  grow
+  start 4 --dynamodb-region=eu-west-1
+  started 4
+  healthy 4
+  on 4 region token | on 1 region link
+  on 1 table replica add Load eu-west-1
+  on 1 setting set slow-request=7s
+  on 1 user add shop --allow read-write --table Load | grep ^AWS_ >"$folder/shop.key"
+  start_load
+  on 1 backup setup file:/mnt --recovery-file "$folder/recovery-file"
+  await has_scheduled_backup
+  stop_load
+  await has_replica
+  shown >"$folder/shown"
+  power_off 1 2 3 4
+  tar -C "$folder" --sort=name --exclude=ballast --exclude='LOG*' -cJf "$folder/machines.tar.xz" \
+    m{1,2,3,4} archive acknowledged token shop.key recovery-file shown
+  umount /mnt
+  rm -r "$folder"/{m1,m2,m3,m4,archive}
+  released "$folder/machines.tar.xz"
+}
+
+# Opens an archive of the scenario `fixture`.
+released() {
+  step "open $(basename "$1")"
+  tar -C "$folder" -xJf "$1"
+  mount_archive
+  for each in 1 2 3 4; do start "$each"; done
+  started 1 2 3 4
+  healthy 1
+  healthy 4
+  shown | diff - "$folder/shown"
+  on 1 backup verify --recovery-file "$folder/recovery-file"
+  has_scheduled_backup
+
+  step "write with the user's key, and read in the other region"
+  connect 1
+  # shellcheck disable=SC2046
+  export $(cat "$folder/shop.key")
+  start_load
+  stop_load
+  await has_replica
+}
+
+"${@:3}"
 step "check all acknowledged writes"
 sdk check
 # Until a recovery ends, routers report the empty control plane as an error.

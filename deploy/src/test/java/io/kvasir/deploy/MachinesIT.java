@@ -34,11 +34,11 @@ class MachinesIT {
                 new ProcessBuilder(
                                         "bash",
                                         "-c",
-                                        "hash dpkg-deb curl openssl && python3 -c 'import boto3'")
+                                        "hash dpkg-deb curl jq openssl xz && python3 -c 'import boto3'")
                                 .start()
                                 .waitFor()
                         == 0,
-                "SKIPPED: dpkg-deb, curl, openssl or boto3 is missing");
+                "SKIPPED: dpkg-deb, curl, jq, openssl, xz or boto3 is missing");
         ProcessBuilder builder =
                 new ProcessBuilder(
                         "bash",
@@ -59,7 +59,8 @@ class MachinesIT {
                 "recovery",
                 "take-over",
                 "renumbering",
-                "full-disk"
+                "full-disk",
+                "fixture"
             })
     @Timeout(1200)
     void losesNoWrite(String scenario) throws Exception {
