@@ -1,5 +1,7 @@
 package io.kvasir.machine;
 
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.BasicFileAttributeView;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.APPEND;
@@ -68,6 +70,7 @@ public final class TakeOverFile implements AutoCloseable {
 
     private final MachineDirectory directory;
     private final FileChannel channel;
+    private boolean hasWritten;
 
     private TakeOverFile(MachineDirectory directory, FileChannel channel) {
         this.directory = directory;
@@ -97,8 +100,8 @@ public final class TakeOverFile implements AutoCloseable {
         }
     }
 
-    /// Whether the file was written so long ago that it says nothing about who has survived. A date
-    /// far in the future counts too, because the clock may have been corrected since.
+    /// Whether the file's command ended so long ago that it says nothing about who has survived. A
+    /// date far in the future counts too, because the clock may have been corrected since.
     public static boolean isOutdated(MachineDirectory directory, Instant now) throws IOException {
         try {
             Instant written = Files.getLastModifiedTime(directory.file(NAME)).toInstant();
@@ -154,6 +157,7 @@ public final class TakeOverFile implements AutoCloseable {
         }
         channel.force(true);
         DurableFiles.syncDirectory(directory.path());
+        hasWritten = true;
     }
 
     /// Makes the stored request valid, until the result is closed.
@@ -171,6 +175,11 @@ public final class TakeOverFile implements AutoCloseable {
         try (channel) {
             if (channel.size() == 0) {
                 directory.delete(NAME);
+            } else if (hasWritten) {
+                // A command that timed out after a day is repeated, and must find the file fresh.
+                Files.getFileAttributeView(
+                                directory.file(NAME), BasicFileAttributeView.class, NOFOLLOW_LINKS)
+                        .setTimes(FileTime.from(Instant.now()), null, null);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.kvasir.machine;
 
+import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -138,6 +139,22 @@ class PeerCallsTest {
         assertThat(TakeOverFile.isOutdated(directory, now)).isFalse();
         assertThat(TakeOverFile.isOutdated(directory, now.plus(Duration.ofHours(25)))).isTrue();
         assertThat(TakeOverFile.isOutdated(directory, now.minus(Duration.ofHours(25)))).isTrue();
+    }
+
+    @Test
+    void theAgeOfATakeOverFileCountsFromTheEndOfItsCommand() throws Exception {
+        MachineDirectory directory = founded("survivor");
+        FileTime old = FileTime.from(Instant.now().minus(Duration.ofHours(25)));
+        try (TakeOverFile timedOut = TakeOverFile.lock(directory)) {
+            timedOut.write(List.of("machine-2"), Optional.empty());
+            Files.setLastModifiedTime(directory.file(TakeOverFile.NAME), old);
+        }
+        assertThat(TakeOverFile.isOutdated(directory, Instant.now())).isFalse();
+
+        Files.setLastModifiedTime(directory.file(TakeOverFile.NAME), old);
+        TakeOverFile declined = TakeOverFile.lock(directory);
+        declined.close();
+        assertThat(TakeOverFile.isOutdated(directory, Instant.now())).isTrue();
     }
 
     private FirstStart empty(String name, String host) throws IOException {
