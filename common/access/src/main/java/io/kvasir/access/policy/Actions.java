@@ -47,11 +47,17 @@ public final class Actions {
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
             FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems
-            GetUsers PutUsers ListSettings ChangeSettings DescribeBackupSetup ChangeBackupSetup
+            GetUsers PutUsers ListSettings ChangeSettings
             RemoveMachine CreateJoinToken RevokeJoinTokens SetSharedNames RotateAuthority
-            CreateRegionToken RevokeRegionTokens LinkRegion UnlinkRegion
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
+
+    /// The actions that release 0.5.0 does not know.
+    private static final String KVASIR_AT_LEVEL_11 =
+            """
+            DescribeBackupSetup ChangeBackupSetup
+            CreateRegionToken RevokeRegionTokens LinkRegion UnlinkRegion
+            """;
 
     /// Imports and exports need these on an archive's prefix.
     private static final String S3 = "GetObject PutObject";
@@ -62,6 +68,7 @@ public final class Actions {
             Stream.of(
                             of("dynamodb:", DYNAMODB),
                             of("kvasir:", KVASIR),
+                            of("kvasir:", KVASIR_AT_LEVEL_11),
                             of("s3:", S3),
                             Stream.of(ASSUME_ROLE))
                     .flatMap(actions -> actions)
@@ -90,5 +97,12 @@ public final class Actions {
             throw new InvalidArgumentException("unknown action '" + pattern + "'");
         }
         return found;
+    }
+
+    /// Whether a valid pattern matches only actions that release 0.5.0 does not know. That release
+    /// takes it for a misspelling, and rejects the policy.
+    public static boolean needsLevel11(String pattern) {
+        List<String> found = matching(pattern);
+        return !found.isEmpty() && of("kvasir:", KVASIR_AT_LEVEL_11).toList().containsAll(found);
     }
 }

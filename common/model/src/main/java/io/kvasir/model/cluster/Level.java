@@ -106,6 +106,9 @@ public record Level(int value) implements Comparable<Level> {
     /// A join token has a creator, and ends with it.
     public static final Level TOKEN_CREATORS = MOVING_MACHINES;
 
+    /// Policies can name the actions that set up backups and link regions.
+    public static final Level SETUP_ACTIONS = MOVING_MACHINES;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = MOVING_MACHINES;
 
