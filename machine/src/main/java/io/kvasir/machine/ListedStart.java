@@ -25,27 +25,32 @@ import java.util.function.Consumer;
 /// Every machine has the same join secret and the same list of addresses, and they start in any
 /// order. An empty machine cannot tell by itself whether the cluster is new, or whether it has lost
 /// its disk. If it guessed "new", there would be two clusters. It therefore *probes* the listed
-/// addresses, which respond as empty or as members. It is in one of these states:
+/// addresses, which respond as empty or as members. An empty machine's response has an
+/// *incarnation*, a random number that it chooses whenever it begins to probe. A *round* probes
+/// every address once, and two rounds are *equal* if all their responses are, including the
+/// incarnations. The machine is in one of these states:
 ///
 /// - *Looking for itself*: no entry of the list resolves to this machine yet.
-/// - *Probing*: it responds as empty, with a random incarnation, and probes the list in rounds.
-/// - *Joining*: a member has responded. It stops responding, and joins as if it had a token. If
-///   that fails, it probes again, with a new incarnation.
-/// - *Creating*: it is the first of the sorted list, and all were empty in two equal rounds.
+/// - *Probing*: it responds as empty, and runs one round after another.
+/// - *Joining*: a member has responded. This machine stops responding to probes, and joins as if it
+///   had a token. If that fails, it probes again, with a new incarnation.
+/// - *Creating*: it is the first of the sorted list, and all were empty in two consecutive, equal
+///   rounds.
 ///
 /// Invariants:
 ///
-/// - Only the first address creates a cluster, and only the process that this address leads to.
+/// - Only the machine with the first address creates a cluster. It probes that address too, and
+///   must get its own response, so two processes cannot both take themselves for the first.
 /// - A machine keeps its incarnation only while it stays empty and attempts no join. Between two
 ///   equal rounds, there was thus a moment at which no listed machine belonged to a cluster or was
 ///   about to.
 /// - The directory is marked as joining, so a later start without the secret creates no cluster.
-/// - No failure of another machine or of a join ends the wait.
+/// - The machine never gives up: it keeps waiting while others are down, and repeats a failed join.
 ///
-/// Example: the list is a, b and c. First b and c start, and wait for a. It finds all three empty,
-/// and creates the cluster, which b and c then join. Later a loses its disk while c is down. It
-/// finds b as a member, and tries to join. That fails for want of a quorum until c is back. Then
-/// the leader replaces the former a with the new one.
+/// Example: the list is A, B and C. B and C start first, and wait. Then A starts, finds all three
+/// empty, and creates the cluster, which B and C join. Later A loses its disk while C is down. A
+/// finds that B is a member, and tries to join. That fails for lack of a quorum until C is back.
+/// Then the control plane's leader replaces the former A with the new one.
 public final class ListedStart {
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final int PAUSES_MAX = 10;

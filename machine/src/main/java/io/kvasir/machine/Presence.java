@@ -26,31 +26,41 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The proof that this process is the member whose directory it has, and the announcement of where
-/// it is (decision 56).
+/// The check that this process is the real member and does not run on a copy of its data directory,
+/// and the loop that announces its address to the peers (decision 56).
 ///
 /// A machine that has moved and a copy of its directory look alike: both have the key, and a new
-/// address. But a copy would vote a second time in the member's name, or has forgotten what the
-/// member has acknowledged since. Only the peers can tell them apart. They can call the old
-/// address, and they know the directory's *age*, a counter that rises while the member runs.
+/// address. But if the original still runs, the copy would vote a second time in its name. And if
+/// the original has run since the copy was made, the copy lacks writes that the member has
+/// acknowledged. To detect the first case, this machine and its peers call the member's old
+/// address. To detect the second, the peers remember the directory's *age*, a counter that rises
+/// while the member runs.
+///
+/// In a *call-back*, a peer connects to the address that this machine claims, and checks that it
+/// leads to this very process. The machine is in one of these states:
 ///
 /// - *Arriving* ([#arrive]): no server runs yet. The peers that respond call the machine back.
-/// - *Unconfirmed*: no peer has responded. The servers run, because somebody has to be first, and
-///   the machine asks for a call-back every second. The cluster's only voter already takes its new
-///   location, for its certificate and the tokens.
+/// - *Unconfirmed*: no peer has responded. The servers run, because after an outage of all machines
+///   one has to start first. The machine requests a call-back every second. If it is the cluster's
+///   only voter, it already records its new location, which its certificate and the join tokens
+///   must name.
 /// - *Confirmed*: a peer has reached this process, or it is the only member. Every five seconds it
 ///   raises its age, announces that and its location, and learns those of the others.
 ///
 /// Invariants:
 ///
 /// - Only a confirmed machine raises its age, or announces a location. A copy therefore cannot
-///   catch up by trying again, and cannot draw the peers away from its original.
+///   reach the original's age by restarting, and cannot redirect the peers to itself.
 /// - An age is stored before it is announced, so no crash makes a directory look old.
-/// - The options of a move are stored only once the move has passed these checks.
+/// - A move that is rejected on arrival does not store its options. If no peer has responded, they
+///   are stored, but the move stays marked as unconfirmed, and a restart checks it again.
+/// - The age is enforced only for a move. An old directory at the member's own address starts, with
+///   a warning.
 ///
 /// Example: a directory is copied at age 700, and its machine runs until age 710. The copy starts
 /// with a new `--host`. Nothing responds at the old address, but a peer has seen age 710, so the
-/// copy exits. The original's disk would pass, and its peers would connect to the new host.
+/// copy exits. The original directory, started at that host instead, has age 710. It is confirmed,
+/// and the peers connect to it there.
 final class Presence implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
     private static final Duration PERIOD = Duration.ofSeconds(5);

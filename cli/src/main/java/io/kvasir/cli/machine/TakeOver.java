@@ -37,27 +37,36 @@ import java.util.concurrent.TimeoutException;
 
 /// The steps of `kvasir machine take-over --apply` (decision 43).
 ///
-/// They are those of the manual recovery. Each is judged from the cluster's present state, so the
-/// command can be repeated after an interruption:
+/// When most machines are lost for good, the *survivors* have no quorum, so the cluster cannot
+/// repair itself. A take-over gives up the lost machines, and continues from what the survivors
+/// have. If the control plane is lost too, the [TakeOverPlan] names one survivor as the
+/// *successor*, which runs the new one.
+///
+/// The steps are those of the manual recovery. Each checks the cluster's present state to see
+/// whether it is done, so the command can be repeated after an interruption:
 ///
 /// 1. The lost machines must stay silent for [#SILENCE_MIN].
-/// 2. If the control plane is lost, the machine restarts its servers. The *successor* becomes the
-///    only voter of an empty control plane, which has revoked the lost machines' keys. Any other
-///    survivor waits for that, and follows it.
+/// 2. If the control plane is lost, each survivor restarts its servers. The successor restarts as
+///    the only voter of an empty control plane, which has revoked the lost machines' keys. Any
+///    other survivor waits for that, and then restarts to *follow* it, that is, to use the new
+///    control plane. The command on such a survivor skips the remaining steps, and waits for their
+///    result.
 /// 3. The control plane is rebuilt from the nodes' reports and the stored maps.
-/// 4. The partitions that lost their quorum are replaced.
+/// 4. Each partition that lost its quorum is replaced by a new one, which is copied from its best
+///    surviving replica.
 /// 5. If the control plane had survived, the lost machines are removed from it.
 ///
 /// Invariants:
 ///
 /// - Steps 3 and 4 wait for all survivors, because any of them may have the best replica.
 /// - Items that no survivor has are given up only with `--allow-empty`, and table definitions only
-///   with `--force`. Damaged replicas are never salvaged, because the preview did not show that.
+///   with `--force`. The command stops at damaged replicas, because salvaging them loses data that
+///   the preview did not list.
 /// - The command succeeds only once every partition has a leader.
 ///
-/// Example: machine-2 and machine-4 are left of five, and machine-2 ran a control plane. The
-/// command on machine-4 waits in step 2 until that on machine-2 has passed it. That one waits in
-/// step 3 until machine-4 has followed, and then does the rest.
+/// Example: machine-2 and machine-4 are left of five, and machine-2 is the successor because it ran
+/// a control plane. The command on machine-4 waits in step 2 until machine-2 has restarted. The
+/// command on machine-2 waits in step 3 until machine-4 follows it, and then does the rest.
 final class TakeOver {
     static final String ALLOW_EMPTY =
             "No survivor has some of the keys. To continue without their items, add --allow-empty";

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// The feed that keeps one global index up to date with one partition of its table. It runs on that
 /// partition's leader.
 ///
-/// An index entry usually lies in another partition than its item, so a write cannot change both.
-/// It logs a change record instead, which names the item and its former index entry. The feed reads
-/// these records in order. For each, it sends the item's *current* entry to the index, and then
-/// deletes the former one. Sending a record twice is therefore harmless, but skipping one leaves
-/// the index wrong for good. Messages can be lost, repeated or delayed, and both sides can fail
-/// over, split and merge at any time.
+/// An index entry usually lies in another partition than its item, so one Raft entry cannot change
+/// both. A write logs a change record instead, which names the item and its former index entry. The
+/// feed reads these records in order. For each, it sends the item's *current* entry to the index,
+/// and then deletes the former one. Sending a record twice is therefore harmless, but skipping one
+/// leaves the index wrong for good. Messages can be lost, repeated or delayed, and both sides can
+/// fail over, split and merge at any time.
 ///
 /// The [IndexFeeder] runs the feed in turns ([FeedTurn]). The feed's *position* is the first change
 /// record that it has not delivered, and a *checkpoint* stores that position in the partition's
@@ -34,12 +34,14 @@ import org.jspecify.annotations.Nullable;
 /// leader to leader, and fences the earlier ones. The feed is in one of these states:
 ///
 /// - *Idle*: the last checkpoint covers every change. There is no session, and no timer.
-/// - *Opening*: there is work, and a Raft entry is assigning a session its id. Index partitions
-///   reject the updates of an older session for the same items, such as a deposed leader's.
+/// - *Opening*: there is work, and the feed waits for the Raft entry that gives its new session an
+///   id. Index partitions reject the updates of an older session for the same items, such as a
+///   deposed leader's.
 /// - *Delivering*: each turn sends one [FeedBatch], and moves the position once it is accepted. A
 ///   failed turn is repeated with the items' values at that time. There is at most one checkpoint a
 ///   second.
-/// - *Backfilling*: as above, but every other turn sends items that predate the index.
+/// - *Backfilling*: like *Delivering*, but turns alternate between changes and the items that
+///   predate the index.
 ///
 /// An index partition that is slow or unavailable becomes a [SlowPart]. It gets its own position
 /// and turns, in parallel with the rest, until it has caught up. A session ends with the leader's
@@ -50,8 +52,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - For each change before the stored position, every partition of the index has the item's state
 ///   as of that change, or a later one. Only then may replicas delete its record.
-/// - No position exceeds the partition's version, so every future write lies after it. A merge
-///   copies in records that may be later; `ChangeLogReader` hides them until the merge commits.
+/// - No position exceeds the partition's current version, so the record of every future write lies
+///   after it. During a merge, the records that are copied from the other partition may have higher
+///   versions. `ChangeLogReader` hides those until the merge commits.
 /// - The [IndexWatermark] never passes an undelivered change. Strong reads of the index wait for
 ///   it.
 ///

@@ -36,17 +36,21 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The change of the archive, key and credentials that the cluster holds (decision 58).
+/// The editor of the cluster's *backup setup*: the archive's location, keys and credentials. It
+/// serves `kvasir backup setup` (decision 58).
 ///
 /// A setup that one router cannot use would fail its jobs, and a key that one router lacks would
 /// fail its restores. So a change has two steps, each a compare-and-set of the secret `backup`:
 ///
-/// 1. *Propose.* This router checks the archive, leaves a probe in it, and stores the new setup
-///    beside the active one. Every router tests it, and can read with its key from then on.
-/// 2. *Activate*, once all running routers have passed. If one has not, the proposal is withdrawn.
+/// 1. *Propose.* This router checks the archive, and writes a *probe* to it, an unencrypted marker
+///    object. It stores the new setup beside the active one. Every router then tests that it can
+///    use the archive and sees the probe. From then on, it can also decrypt with the proposed key.
+/// 2. *Activate*, once all reachable routers have passed their test. The proposal becomes the
+///    active setup. If a test fails or takes too long, the proposal is withdrawn instead.
 ///
-/// Invariants: no key is ever dropped, and nothing is encrypted with a proposed key. A proposal
-/// whose router died is therefore harmless, and the next change replaces it.
+/// Invariants: a key that has been active is never dropped, and nothing is encrypted with a key
+/// that is only proposed. A proposal whose router died is therefore harmless, and the next change
+/// replaces it.
 ///
 /// Example: two operators rotate the key at once. The second proposal replaces the first, whose
 /// activation then fails. Only the second operator is told that the new recovery file is valid.

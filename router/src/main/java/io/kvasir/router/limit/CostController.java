@@ -9,24 +9,29 @@ import java.util.concurrent.TimeUnit;
 /// large ones back in the router shortens that wait. Holding back too many wastes capacity, and the
 /// right amount depends on the cluster, so it is found by measuring.
 ///
-/// The *window* is the limit on those bytes, and to *lift* it is to remove the limit. The *normal*
-/// latency is that of small requests while no large ones compete. The *tolerated delay* is the
-/// setting `queue-delay-max`. The controller is called after each [Round] of about 0.2 to 2 s. Its
-/// [State] changes as follows:
+/// A request is *large* if it is expected to cost over 64 KB. The *window* is the limit on the
+/// bytes of such requests in flight, and to *lift* it is to remove the limit. The *normal* latency
+/// is that of small requests while no large ones compete. The *tolerated delay* is the setting
+/// `queue-delay-max`. The controller is called after each [Round] of about 0.2 to 2 s. Its [State]
+/// changes as follows:
 ///
 /// - `UNLIMITED` to `MEASURING`: small requests are *slow*: they take 1.25 times the normal latency
 ///   plus an eighth of the tolerated delay, or longer. A round that is not slow leads back to
 ///   `UNLIMITED`.
 /// - `MEASURING` to `LIMITING`: three further slow rounds have become the *reference*, the
 ///   throughput and latencies without a window. The window starts at 80% of the bytes that were in
-///   flight. It shrinks until small requests are nearly as fast as normal, or large ones are down
-///   to 80% of their throughput. It grows if small requests are faster than that, if large ones
-///   fall below 80%, or if over a quarter of them reached their time limit for waiting.
+///   flight.
+/// - While `LIMITING`: the window shrinks until small requests reach their *target*, the normal
+///   latency plus 1/32 of the tolerated delay. It stops earlier if large ones are down to 80% of
+///   their throughput. It grows if small requests are faster than the target, if large ones fall
+///   below 80%, or if over a quarter of the large ones reached their time limit for waiting.
 /// - `LIMITING` to `PROBING`: 24 rounds have passed. The window is doubled for a round, to detect
 ///   that the cluster has gained capacity.
-/// - `PROBING` to `CONFIRMING`, and from there to `UNLIMITED`: with the doubled window, throughput
-///   is a quarter higher than it was without a window, so the reference is out of date. If it is
-///   not, either state returns to `LIMITING`.
+/// - `PROBING` to `CONFIRMING`: the doubled window has raised the throughput a quarter above that
+///   of the reference, or above the best average since then if that is higher. The window stays
+///   doubled for a second round.
+/// - `CONFIRMING` to `UNLIMITED`: the second round was as good, so the reference is out of date.
+/// - `PROBING` or `CONFIRMING` to `LIMITING`: the round showed no such gain.
 /// - Any state to `UNLIMITED`: no large requests compete with small ones. The invariants name the
 ///   other reasons to lift a window.
 ///
@@ -38,14 +43,13 @@ import java.util.concurrent.TimeUnit;
 ///   time than in the reference. It is lifted after eight rounds in a row without that. If it never
 ///   helped, the slow latency becomes the normal one for a while, so a slow disk cannot keep scans
 ///   throttled.
-/// - A window is also lifted when the contention ends, when it is half empty, when throughput has
-///   doubled, or when its reference is five minutes old.
+/// - A window is also lifted when the contention ends, when large requests use less than half of
+///   it, when throughput has doubled, or when its reference is five minutes old.
 ///
 /// Example: the tolerated delay is 20 ms. Eight scans of 1 MB are in flight, and gets take 24 ms
 /// instead of 1 ms. After four rounds the window starts at 6.4 MB. While the scans keep over 95% of
 /// their throughput, it falls by a third per round, to 4.3, 2.8 and 1.9 MB. It stops falling when
-/// gets take 1.6 ms, which is normal plus 1/32 of the tolerated delay, or when the scans are down
-/// to 80%.
+/// gets reach their target of 1.6 ms, or when the scans are down to 80%.
 final class CostController {
     private enum State {
         /// No window: small requests are fast, or no large ones compete with them.

@@ -33,18 +33,25 @@ import java.util.function.Supplier;
 
 /// The cluster's one job that starts scheduled backups, when [Timetable] says so.
 ///
-/// A run passes over the tables in batches of 100, each of which holds one moment. The schedule may
-/// later delete exactly the backups in the tables' histories, so a router that crashes must not
-/// leave one that no history has. A batch therefore goes through these steps:
+/// A *run* backs up every table that is due. It passes over the tables in batches of up to 100, and
+/// the backups of one batch hold the same moment. Repeated retries start each table separately, so
+/// that one unavailable table cannot fail the others.
+///
+/// Each table has a *history*, the list of its scheduled backups, which its [HistoryJob] keeps. The
+/// schedule deletes only backups that are in a history, so one that is missing there would stay for
+/// ever. A router that crashes must not leave such a backup. A batch therefore goes through these
+/// steps:
 ///
 /// 1. *Planned*: a checkpoint stores the ids that the backups will have.
 /// 2. *Started*: the backups' own jobs are created. Only the router that planned them tries this.
 /// 3. *Recorded*: each id is added to its table's history, which wakes that [HistoryJob].
-/// 4. *Ended*: those jobs have ended. If a table has got no good backup, a further pass follows.
+/// 4. *Ended*: the history jobs have waited for their backups, verified them, and ended. If a table
+///    has no good backup from this run, a later pass retries it.
 ///
 /// Example: router A freezes after step 1. Router B takes the job over and continues with step 3.
-/// The history's job finds no such backup and deletes the id, which leaves a tombstone. If A then
-/// wakes up and starts the backup, the tombstone hides it. The next pass takes a new one.
+/// The history job finds no backup with the planned id and deletes that id, which leaves a
+/// tombstone in the archive. If A then wakes up and starts the backup, the tombstone hides it. The
+/// next pass takes a new one.
 ///
 /// @param tables the users' tables in this router's map
 record ScheduleJob(

@@ -15,6 +15,10 @@ import java.util.stream.Collectors;
 /// the address under which a machine joined, its *name*, even after the machine has moved. This
 /// table gives the current host and the key of the machine with that name.
 ///
+/// Example: a machine joined at 10.0.0.1 and has moved to 10.0.1.7. Raft still dials
+/// `10.0.0.1:7601`. [MemberResolver] connects to 10.0.1.7 instead, and [MemberTls] closes the
+/// connection unless that machine's key responds.
+///
 /// @param byName the machines by the host of their name, in lower case
 record AddressBook(Map<String, List<Machine>> byName) {
     static final AddressBook EMPTY = new AddressBook(Map.of());

@@ -15,9 +15,21 @@ import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's view of how far one follower has come, and the snapshot notifications that bring it
-/// back when the log no longer reaches it. [Progress] makes the decisions; this class observes for
-/// it and carries them out. Only the appender's thread changes it.
+/// The driver of one follower's [Progress] on the leader. Only the appender's thread changes it.
+///
+/// A follower that is behind needs old entries, or a snapshot if the leader has purged them.
+/// [Progress] is the state machine that decides between those, but it has no effects. This class
+/// gives it the current facts about the log and the follower, and carries out its decisions:
+///
+/// - It records the follower's *hold*, a lease that keeps the entries that the follower still needs
+///   from being purged.
+/// - It sends *snapshot notifications*. These carry no data. They make the follower fetch a
+///   snapshot, and its responses say when that is installed.
+/// - It lets Ratis make a new member a voter once that has caught up.
+///
+/// Example: a follower returns with entries up to 100, and the leader's log starts at 500. The
+/// follower is notified, and fetches a snapshot at index 900. A hold keeps the later entries
+/// meanwhile. When the follower reports the snapshot as installed, sending continues at 901.
 final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(StreamLogAppender.class);
 

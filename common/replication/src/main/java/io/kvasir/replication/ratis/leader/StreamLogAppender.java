@@ -29,13 +29,24 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// The sender of a leader's log to one follower (decision 25). The thread that appends an entry
-/// also sends it, and network threads handle the responses. The appender's own thread does the work
-/// that may block: due heartbeats, evicted entries, snapshot notifications and error recovery. It
-/// alone advances the follower's [Progress], which decides what is sent.
+/// The sender of a leader's log to one follower (decision 25).
+///
+/// Waking a thread for every entry would add latency and CPU time to each write. But the threads
+/// that append entries or serve the network must not block. The work is therefore divided:
+///
+/// - The thread that appends an entry also sends it, if the follower is caught up ([#isSteady]) and
+///   sending needs no wait. Otherwise it wakes the appender's thread.
+/// - The [AppendPacer] takes the entries that commit without this follower, and has them sent
+///   later, in a batch.
+/// - Network threads handle the responses, and [#defer] whatever may block.
+/// - The appender's own thread does the work that may block. It sends due heartbeats and snapshot
+///   notifications, reads entries that are no longer cached, and recovers from errors.
+///
+/// Only the appender's thread advances the follower's [Progress], the state machine that decides
+/// whether the follower gets entries, a snapshot or only heartbeats.
 ///
 /// This class decides which thread acts, and when. [EntrySender] sends the requests, and [CatchUp]
-/// follows the follower's progress.
+/// supplies [Progress] with its observations.
 public final class StreamLogAppender extends VirtualThreadAppender implements AppendPacer.Sender {
     private final StickySignal signal = new StickySignal(this);
 
