@@ -32,7 +32,8 @@ final class AuditTrail {
     private final Queue<AuditTrail> parts = new ConcurrentLinkedQueue<>();
     private volatile Supplier<Map<String, ?>> parameters = Map::of;
 
-    /// A statement that has neither been granted nor denied, and may fail before that.
+    /// The permission of a statement that is not yet granted or denied. It is kept so that the
+    /// statement is audited even if it fails before that decision.
     private volatile @Nullable Grant undecided;
 
     AuditTrail(AuditLog log, Origin origin, String user, String accessKeyId) {
@@ -42,7 +43,8 @@ final class AuditTrail {
         this.accessKeyId = accessKeyId;
     }
 
-    /// Returns the trail of a part of the request. It ends with this one at the latest.
+    /// Returns the trail of a part of the request. If it has not ended by the time this trail ends,
+    /// it ends then.
     AuditTrail part() {
         AuditTrail part = new AuditTrail(log, origin, user, accessKeyId);
         parts.add(part);

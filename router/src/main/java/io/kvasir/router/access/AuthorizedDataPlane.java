@@ -81,7 +81,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
 
     /// The checks of one request. Each completes normally if it passes.
     private record Checks(ItemPermissions permissions, RequestGuard guard, Caller caller) {
-        /// No batch or transaction has more parts.
+        /// The most parts that a valid batch or transaction can have.
         private static final int PARTS_MAX =
                 Math.max(Limits.TRANSACTION_ACTIONS_MAX, Limits.BATCH_GET_KEYS_MAX);
 

@@ -161,7 +161,8 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
         return guard.allows(Permission.s3("GetObject", Resource.object(archive, key)));
     }
 
-    /// Requires describing or cancelling an operation. The owner of a delete needs no Allow.
+    /// Requires the permission to describe or cancel a bulk operation. The caller who started a
+    /// bulk delete needs no Allow for that, but a Deny still applies.
     ///
     /// @param job empty if it does not exist
     public void requireOn(String action, String id, Optional<BulkJob> job) {

@@ -38,7 +38,7 @@ public final class CopyAccess {
     private final RequestGuard guard;
     private final AccessControl control;
 
-    /// A table with the metadata that decides about it.
+    /// The source table of a copy, with the metadata that its authorization uses.
     ///
     /// @param allowing the metadata whose tags and policy can allow a request
     /// @param denying the metadata whose tags and policy can deny one
@@ -79,7 +79,7 @@ public final class CopyAccess {
         guard.requireNotDenied(Permission.dynamoDb(action, source.table), source.denying);
     }
 
-    /// Requires a restore into a new table.
+    /// Requires the permissions to restore into a new table.
     public void requireRestore(RestoreSource from, Resource named, Resource target) {
         requireRestoreFrom(from, named);
         guard.requireOnNewTable(Permission.dynamoDb("PutItem", target).onAllData());
@@ -87,7 +87,7 @@ public final class CopyAccess {
         requireWritable(target);
     }
 
-    /// Requires reading an earlier state of a table.
+    /// Requires the permissions to read an earlier state of a table.
     ///
     /// @param named for a backup, the table that the request names, or [Resource#TABLES]
     public void requireRestoreFrom(RestoreSource from, Resource named) {
@@ -171,7 +171,8 @@ public final class CopyAccess {
                 .orElse(live);
     }
 
-    /// @param permission what a caller needs to learn why the look-up failed
+    /// @param permission checked if the look-up fails, so that only a caller who has it sees the
+    ///   reason
     private Optional<Source> archived(
             Permission permission, Function<Backups, io.kvasir.proto.v1.Table> lookup) {
         try {

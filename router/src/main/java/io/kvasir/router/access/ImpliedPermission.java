@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A permission on a table that a request also depends on, because it reaches that table's keys or
-/// values by another way than reading its items.
+/// An additional permission that a request needs because it reveals a table's keys or values
+/// without reading its items. For example, `ListHotKeys` returns keys, so it is denied if a policy
+/// denies reading the table.
 record ImpliedPermission(Permission permission, Need need) {
     /// The actions that read items.
     static final List<String> READS = List.of("GetItem", "Query", "Scan");
@@ -31,7 +32,7 @@ record ImpliedPermission(Permission permission, Need need) {
     static List<ImpliedPermission> of(Permission permission, Supplier<Stream<TableName>> tables) {
         Resource resource = permission.resource();
         Optional<TableName> table = resource.table();
-        // Nearly all requests end here.
+        // A DynamoDB action on a user's table implies nothing. That covers nearly all requests.
         if (permission.action().startsWith("dynamodb:")
                 && table.filter(name -> SystemTableNames.contains(name.value())).isEmpty()) {
             return List.of();
@@ -67,8 +68,9 @@ record ImpliedPermission(Permission permission, Need need) {
         if (!table.equals(Optional.of(SystemTableNames.GROUPS))) {
             return Stream.empty();
         }
-        // A partition key of this table names a group, and thereby its table. That of an index need
-        // not, so a request on an index may reach the records of any table.
+        // A partition key of this table names a group, and thereby its table. The partition key of
+        // one of its indexes may name no group, so a request on an index may reach the records of
+        // any table.
         Stream<Resource> sources =
                 permission.reachesAllKeys() || !permission.resource().path().isEmpty()
                         ? all(tables)

@@ -146,8 +146,8 @@ final class ItemPermissions {
                 permission.with(ConditionKey.SELECT, selection), table, List.of(key), "", options);
     }
 
-    /// Returns the permission of a request that has only keys, and no expressions or options. Other
-    /// permissions than those on items stay as they are.
+    /// Returns the permission of a request that has only keys, and no expressions or options. A
+    /// permission that does not concern items is returned unchanged.
     ///
     /// @param keys empty for any key
     static Permission plain(Permission permission, List<String> keys) {

@@ -68,7 +68,8 @@ public record RegionAccess(AccessControl control, Set<String> localKeys) {
                 .orElse(ByteString.EMPTY);
     }
 
-    /// Whether a user's key made the token, and is gone or has another secret.
+    /// Whether the token was created with a user's access key that has since been removed or given
+    /// another secret.
     public boolean hasLostItsKey(Token token) {
         return !token.getKeyHash().equals(keyHash(token.getCreator()));
     }

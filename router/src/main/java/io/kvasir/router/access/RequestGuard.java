@@ -126,7 +126,7 @@ public final class RequestGuard implements Guard {
         return new Caller(accessKeyId, origin.operation(), deadline, this);
     }
 
-    /// The caller in the form from which [AccessControl#resume] restores it.
+    /// Returns the caller as a job stores it. [AccessControl#resume] restores the caller from that.
     BulkOwner owner() {
         return BulkOwner.newBuilder()
                 // The name includes the identity's claims, such as its subject. A session's name
@@ -143,7 +143,8 @@ public final class RequestGuard implements Guard {
                 .build();
     }
 
-    /// The caller in the form from which the control plane decides whether it still exists.
+    /// Returns the caller as a join token records it. The control plane uses that to end the token
+    /// when the caller's credentials end.
     public TokenCreator tokenCreator() {
         var creator =
                 TokenCreator.newBuilder()

@@ -57,7 +57,8 @@ import java.util.stream.Stream;
 /// The wiring of the features that run as jobs: backups, exports, imports, bulk operations and
 /// global tables.
 final class JobServices {
-    /// The origins of the archives, each with the paths that it must not use.
+    /// The two sources of archives: the setting `archives`, and the setup of `kvasir backup setup`.
+    /// Each is followed by the paths that its archives must not use.
     private record Sources(
             List<String> setting,
             PrivateFiles excluded,

@@ -82,7 +82,7 @@ final class SignatureV4 {
                         Reason.INVALID_SIGNATURE, "A header is named twice in 'SignedHeaders'.");
             }
         }
-        // HTTP/2 clients sign either of the two.
+        // An HTTP/2 client may sign `:authority` in place of `host`.
         if (!names.contains("host") && !names.contains(":authority")) {
             return rejected(
                     Reason.INVALID_SIGNATURE,

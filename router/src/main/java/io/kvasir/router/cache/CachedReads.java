@@ -64,7 +64,8 @@ final class CachedReads {
     private record Cached(Table table, long boundNanos) {}
 
     private record StoredItems(List<ByteString> items, SessionToken session) {
-        /// New wrappers each time, because they retain what a caller decodes.
+        /// Wraps the items again on each call. An `EncodedItem` keeps its decoded form, which would
+        /// otherwise stay in the cache without being counted.
         List<EncodedItem> encoded() {
             return items.stream().map(EncodedItem::of).toList();
         }

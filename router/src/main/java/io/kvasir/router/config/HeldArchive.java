@@ -18,10 +18,10 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /// A router's use of the archive that the cluster's secret `backup` describes. It applies the
-/// active setup, and tests a proposed one. The outcome reaches [BackupSetupEditor] as this router's
-/// progress with the secrets.
+/// active setup, and tests a proposed one. A test that is unfinished or has failed is reported as
+/// this router's problem in applying the secrets, and [BackupSetupEditor] polls those reports.
 public final class HeldArchive implements Consumer<Map<String, ByteString>> {
-    /// The progress of a router whose test has not ended.
+    /// The problem that a router reports until its test has ended.
     static final String TESTING = "is testing the archive";
 
     private final Consumer<HeldBackupSetup> router;
@@ -32,7 +32,8 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
     private volatile HeldBackupSetup applied = HeldBackupSetup.getDefaultInstance();
 
     /// @param router switches to a setup, or throws without an effect
-    /// @param guard limits the time and the paths of a directory's calls
+    /// @param guard makes the calls to a directory archive time out, and keeps them from the
+    ///   router's private files
     public HeldArchive(
             Consumer<HeldBackupSetup> router, UnaryOperator<Archives> guard, LongSupplier cluster) {
         this.router = router;

@@ -170,7 +170,8 @@ public final class RouterReports implements Supplier<RouterReport> {
         if (timer.count() == before.count) {
             return before;
         }
-        // Read first, so that concurrent requests do not appear to exceed the last bound.
+        // Read the count before the buckets. Otherwise a request that ends in between would be in
+        // no bucket, and would count as slower than the last bound.
         long count = timer.count();
         Map<Long, Long> buckets = new HashMap<>();
         long below = 0;

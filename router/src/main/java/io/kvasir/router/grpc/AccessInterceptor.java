@@ -235,8 +235,9 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
     }
 
-    /// A listener that withholds the half-close, which starts the service's method, from a denied
-    /// call. That event arrives on a thread that may block.
+    /// A listener that keeps a denied call from reaching the service. gRPC starts the service's
+    /// method on the half-close, so that event is passed on only if the call is authorized. It
+    /// arrives on a thread that may block.
     private static final class Events<Q> extends SimpleForwardingServerCallListener<Q> {
         private final GuardedCall<Q, ?> call;
         private final MethodRules.Rule<Q> rule;

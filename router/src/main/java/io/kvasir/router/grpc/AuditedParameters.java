@@ -15,7 +15,8 @@ import java.util.Set;
 /// The conversion of a gRPC request for the audit log. It omits bytes and items, which hold keys
 /// and values, and the fields that can hold secrets.
 final class AuditedParameters {
-    /// The public protocol cannot mark them with `debug_redact`, which needs protoc 22.
+    /// The fields that can hold secrets. They are listed here because the public protocol cannot
+    /// mark them with `debug_redact`, which needs protoc 22.
     private static final Set<String> SECRET =
             Set.of(
                     "kvasir.v1.LinkRegionRequest.token",

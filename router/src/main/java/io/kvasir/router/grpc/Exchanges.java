@@ -135,7 +135,8 @@ final class Exchanges {
             return MemoryLimit.isLargeBatch(largest, total);
         }
 
-        /// Reads the next message only afterwards, so that unparsed requests cannot pile up.
+        /// Starts a message's requests, and only then reads the next message, so that unparsed
+        /// requests cannot pile up.
         private void startAll(RawExchangeRequests requests, int inFlight) {
             BatchScope.run(() -> requests.getRequestsList().forEach(this::start));
             if (inFlight <= IN_FLIGHT_MAX) {

@@ -35,7 +35,8 @@ final class PartitionProbes {
     private static final int CONCURRENCY = 256;
     private static final long TIMEOUT_SECONDS = 5;
 
-    /// Other errors come from a node that is serving.
+    /// The errors that mean that a partition did not respond. Any other error comes from a node
+    /// that is serving it.
     private static final Set<ErrorCode> NO_RESPONSE =
             Set.of(
                     ErrorCode.UNAVAILABLE,

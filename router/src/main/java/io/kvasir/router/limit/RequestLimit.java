@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public final class RequestLimit {
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
-    /// A connection with no more requests in flight is always read.
+    /// A connection with at most this many requests in flight is never paused.
     static final int UNPAUSED_REQUESTS_MAX = 64;
 
     /// The longest that a connection is paused. If no capacity has become free by then, the

@@ -27,7 +27,8 @@ final class CardExchange implements AutoCloseable {
     private static final Contact NONE = new Contact("no call has completed yet", "");
     private static final Contact WORKING = new Contact("", "");
 
-    /// A card can name any address, so the reason for a failure would let its region scan ports.
+    /// The text that another region gets in place of the reason why calls to it fail. Its card can
+    /// name any address, so the real reason would let it scan ports through this router.
     private static final String UNDISCLOSED = "`kvasir region list` shows the reason there";
 
     private final LinkStore store;
@@ -104,9 +105,11 @@ final class CardExchange implements AutoCloseable {
 
     private void maintain(LinkBook book) {
         // A removed machine can read the secrets until the members have the new list, which takes
-        // them a second. So new secrets are made a round after the removal.
+        // them a second. So new secrets are made only in the round after the one that first sees
+        // the removal.
         int settled = removalsSeen;
-        // The import of an old users file can bring a key back, but must not revive its tokens.
+        // Delete the tokens whose creator's key is gone. Otherwise the import of an old users file
+        // could bring the key back, and make them valid again.
         List<Token> ended =
                 book.stored().getTokensList().stream().filter(access::hasLostItsKey).toList();
         UnaryOperator<LinkBook> change =
@@ -131,13 +134,14 @@ final class CardExchange implements AutoCloseable {
             ExchangeCardsResponse response = call(link, book.card(link));
             RegionCard card = RegionCards.checked(response.getCard());
             LinkBook.require(card.getRegion().equals(region), "another region has responded");
-            // The leader confirms it, because this router's copy may just be behind.
+            // Fail only if the leader's book shows the conflict too, because this router's copy may
+            // just be behind.
             LinkBook.require(
                     !book.isOverruled(region, response.getStored())
                             || !store.read().isOverruled(region, response.getStored()),
                     region
                             + " has machines or secrets for this region that are not its own, perhaps from a removed machine; run `kvasir region unlink --force` in both regions, and link them again");
-            // A response must not outlive its link, which may have been replaced meanwhile.
+            // Ignore the response if the link has been removed or replaced during the call.
             UnaryOperator<LinkBook> inform =
                     each ->
                             each.link(region).filter(now -> isSameLink(link, now)).isPresent()

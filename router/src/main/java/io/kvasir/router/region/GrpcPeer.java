@@ -59,8 +59,9 @@ final class GrpcPeer implements Peer, AutoCloseable {
     static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// The name that links ask for in the handshake. A machine presents a custom certificate only
-    /// for a name that it covers, and none can cover this one.
+    /// The server name that links send in the TLS handshake. A machine presents the operator's own
+    /// certificate only for names that it covers. None can cover this name, so a link always gets
+    /// the cluster's certificate.
     private static final String LINK_AUTHORITY = "region.kvasir.invalid";
 
     private final String name;

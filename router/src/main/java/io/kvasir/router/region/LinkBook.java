@@ -158,7 +158,8 @@ record LinkBook(StoredLinks stored) {
         }
         Link.Builder next = link.toBuilder();
         RegionCard known = link.getPeer();
-        // Storing a card raises this side's version, so a higher version alone must not count.
+        // Store the card only if its content differs too. Storing it raises the version of this
+        // side's own card, so the two sides would otherwise update each other for ever.
         if ((isPending(link) || card.getVersion() > known.getVersion())
                 && !haveSameContent(card, known)) {
             next.setPeer(card);
@@ -170,7 +171,8 @@ record LinkBook(StoredLinks stored) {
         return with(next);
     }
 
-    /// Whether a region has stored another card for this cluster, which its own cannot replace.
+    /// Whether the card that a region holds for this cluster differs from the real one, and has at
+    /// least the same version. The real card then cannot replace it.
     boolean isOverruled(String region, RegionCard held) {
         return link(region)
                 .map(this::card)
@@ -182,8 +184,9 @@ record LinkBook(StoredLinks stored) {
         return one.toBuilder().setVersion(other.getVersion()).build().equals(other);
     }
 
-    /// Stores a pending link, with the secret with which this cluster will present a token. An
-    /// earlier attempt keeps its secret, and one that has succeeded with this token stays as it is.
+    /// Stores a pending link before this cluster presents a token. If an earlier attempt left a
+    /// pending link to the same cluster, its secret is kept. If this token has already linked the
+    /// two, nothing changes.
     LinkBook offering(RegionCard peer, ByteString token, String secret) {
         requireLinkable(peer);
         Optional<Link> known = link(peer.getRegion());

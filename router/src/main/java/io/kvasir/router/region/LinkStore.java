@@ -125,7 +125,8 @@ public final class LinkStore {
                 return before;
             }
             StoredLinks.Builder next = changed.stored().toBuilder();
-            // The time keeps versions increasing after a recovery that lost the last change.
+            // The version is at least the current time, so that it still increases after a recovery
+            // that has lost the last change.
             next.getOwnBuilder()
                     .setVersion(Math.max(before.own().getVersion() + 1, clock.millis()));
             try {

@@ -45,7 +45,8 @@ public final class MultiRegion implements AutoCloseable {
     private final Region region;
     private final GlobalTables tables;
 
-    /// What the peer of each linked region was made from.
+    /// The target for which each linked region's peer was created. A peer is replaced when its
+    /// target changes.
     private final Map<String, Target> targets = new HashMap<>();
 
     private boolean runsJobs;
@@ -115,7 +116,8 @@ public final class MultiRegion implements AutoCloseable {
                 targets.put(name, target);
             }
         }
-        // Also without links, because replicas may remain to be removed after the last one.
+        // Run the jobs even if no link is left, because replicas may still have to be removed after
+        // the last region is unlinked.
         if (!runsJobs && !book.equals(LinkBook.EMPTY)) {
             runsJobs = true;
             parts.add(newJobs.get());

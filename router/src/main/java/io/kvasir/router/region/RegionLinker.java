@@ -172,7 +172,8 @@ public final class RegionLinker implements AutoCloseable {
     RegionCard redeem(RedeemRegionTokenRequest request, RemoteEnd source) {
         ByteString hash = LinkCredentials.hash(request.getSecret());
         RegionCard peer = RegionCards.checked(request.getCard());
-        // Strangers get no further than this router's copy.
+        // Check the token against this router's copy first, so that a caller without a valid one
+        // causes no call to the control plane.
         LinkBook copy = store.copy();
         Optional<Link> earlier = redeemed(copy, hash, peer);
         if (earlier.isPresent()) {
@@ -224,7 +225,8 @@ public final class RegionLinker implements AutoCloseable {
         if (!force) {
             requireUnused(region);
         }
-        // A region that is removed by force may be hostile, and must not delay that.
+        // Remove the link before notifying the other region. One that is removed by force may be
+        // hostile, and must not be able to delay its removal.
         if (force || LinkBook.isPending(link)) {
             var _ = store.edit(book -> force ? book.lockingOut(region) : book.without(region));
             return response.setRemoved(true).setRemoteProblem(tell(link).orElse("")).build();

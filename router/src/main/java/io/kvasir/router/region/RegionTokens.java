@@ -49,8 +49,8 @@ final class RegionTokens {
     static List<Token> valid(LinkBook book, Instant now) {
         return book.stored().getTokensList().stream()
                 .filter(each -> each.getExpiresMs() > now.toEpochMilli())
-                // A token from a router whose clock was far ahead would stay valid that much
-                // longer.
+                // Reject a token that was created in the future. Its router's clock was far ahead,
+                // so it would expire too late.
                 .filter(each -> each.getCreatedMs() < now.plus(CLOCK_SKEW_MAX).toEpochMilli())
                 .toList();
     }

@@ -33,7 +33,8 @@ public final class StrongTables {
         this.managed = new ManagedTables(core);
     }
 
-    /// Makes a table global. The region that the request leaves out becomes its home.
+    /// Makes a table global. The request names two of the cluster's three regions, and the third
+    /// becomes the table's home.
     public Table add(TableName name, List<String> replicas, List<String> witnesses, Caller caller) {
         managed.requireLevel(caller);
         List<String> regions = regions(caller);

@@ -47,7 +47,8 @@ public record StsEndpoint(
     private static final String WEB_IDENTITY = "AssumeRoleWithWebIdentity";
     private static final String CALLER_IDENTITY = "GetCallerIdentity";
 
-    /// Others are rejected: ignoring a session policy would grant more than the caller wants.
+    /// The supported parameters. Others are rejected, because ignoring one such as a session policy
+    /// would grant more than the caller wants.
     private static final List<String> PARAMETERS =
             List.of(
                     "Action",

@@ -59,8 +59,8 @@ record BackupCalls(Core core, Optional<Backups> backups) {
                             call.operation().equals("RestoreTableToPointInTime")
                                     ? DynamoDbErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE
                                     : DynamoDbErrorType.CONTINUOUS_BACKUPS_UNAVAILABLE;
-                    // Such as a corrupt archive. The usual mapping is ResourceInUseException, which
-                    // tools would retry in vain.
+                    // This code reports, for example, a corrupt archive. Its usual mapping is
+                    // ResourceInUseException, which tools would retry in vain.
                     case PRECONDITION_FAILED -> DynamoDbErrorType.VALIDATION;
                     default -> null;
                 });

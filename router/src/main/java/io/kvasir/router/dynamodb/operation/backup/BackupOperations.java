@@ -147,7 +147,7 @@ public final class BackupOperations {
             filter.setScheduled(type.equals("SYSTEM"));
         }
         request.millis("TimeRangeLowerBound").ifPresent(filter::setFromMs);
-        // 0 would mean no bound.
+        // The filter takes 0 as no upper bound, so pass at least 1.
         request.millis("TimeRangeUpperBound").ifPresent(ms -> filter.setToMs(Math.max(1, ms)));
         return filter.build();
     }

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 
-/// A table setting as a request member. `CreateTable`, `UpdateTable` and table descriptions all go
-/// by [#ALL], so the endpoint needs one more element there for a new setting, and nothing else.
+/// A table setting as a request member. `CreateTable`, `UpdateTable` and table descriptions all use
+/// the list [#ALL]. To support a new setting in this endpoint, add it to that list.
 record TableSettingMember(String name, Shape shape, Reader reader, Writer writer) {
     /// Copies the member, which is present, into a change.
     interface Reader {
