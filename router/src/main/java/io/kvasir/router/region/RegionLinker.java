@@ -218,8 +218,13 @@ public final class RegionLinker implements AutoCloseable {
     public UnlinkRegionResponse unlink(String region, boolean force) {
         RegionCards.requireName(region);
         var response = UnlinkRegionResponse.newBuilder().setTables(replicated(region).size());
-        Link link = store.read().link(region).orElse(null);
+        LinkBook current = store.read();
+        Link link = current.link(region).orElse(null);
         if (link == null) {
+            // The region may have dropped the link itself, and can still return with a token.
+            if (force && current.stored().getTokensCount() > 0) {
+                var _ = store.edit(book -> book.lockingOut(region));
+            }
             return response.build();
         }
         if (!force) {
