@@ -223,6 +223,34 @@ class BackupSetupCommandTest {
                 .doesNotContain("Forged");
     }
 
+    @Test
+    void aRebuildReportsATableOfWhichOnlyTheDeletedSourceIsArchived() throws IOException {
+        try (ObjectStore objects = Archive.of(access).store()) {
+            BackupStore store = new BackupStore(objects, ArchiveKeys.of(List.of(KEY)));
+            new ArchiveMarks(store, 1)
+                    .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
+            MapCopies.write(
+                    store,
+                    TextFormat.parse(
+                            """
+                            cluster:1 tables{name:'Orders' id:'t2' keyspace:9 state:ACTIVE
+                              key_schema{partition_key{name:'id' type:S}} settings{on_demand{}}
+                              managed{restore_summary{source_table:'Orders' source_table_id:'t1'}}}
+                            """,
+                            MapUpdate.class));
+        }
+        describe("rebuild{source_cluster:1 stage:CONFIGURED}");
+        responses.put(
+                "ListRecoverableTables",
+                "tables{table:'Orders' table_id:'t1' deleted:true windows{from_ms:1 to_ms:2}}");
+
+        assertThat(run("backup rebuild")).as("%s", output).isEqualTo(1);
+
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("table Orders is not in the archive");
+        assertThat(changes.getLast()).contains("lacks_data: true");
+    }
+
     private void describe(String rebuild) {
         String status =
                 "cluster:2 credentials_digest:'%s' key_ids:'%s' setup{archive:'backups' location:'%s' %s}"

@@ -28,7 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 
 /// The tables' part of `backup rebuild`. The old cluster's map says which tables it had, so other
 /// clusters' tables in the same archive do not matter. The map also has the settings that an
@@ -95,8 +97,14 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         allRecoverable.stream()
                 .filter(each -> each.getWindowsCount() > 0)
                 .forEach(each -> restorable.put(each.getTableId(), each.getTable()));
+        Set<String> deleted =
+                allRecoverable.stream()
+                        .filter(RecoveryStatus::getDeleted)
+                        .map(RecoveryStatus::getTableId)
+                        .collect(Collectors.toSet());
         Map<String, String> names = new HashMap<>();
-        tables.forEach(table -> names.put(archivedId(table, restorable), table.name().value()));
+        tables.forEach(
+                table -> names.put(archivedId(table, restorable, deleted), table.name().value()));
         // A damaged table can lack its name, and must still be reported.
         BiPredicate<String, String> isWanted =
                 (id, name) -> name.isEmpty() ? names.containsKey(id) : name.equals(names.get(id));
@@ -120,12 +128,14 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
     }
 
     /// A cluster that was lost soon after its own rebuild may not have archived a table yet. The
-    /// table from which that one was restored then stands in.
-    private String archivedId(Table table, Map<String, String> restorable) {
+    /// table from which that one was restored then stands in, unless it is deleted: the plan would
+    /// skip it, and the loss would go unreported.
+    private String archivedId(Table table, Map<String, String> restorable, Set<String> deleted) {
         Optional<String> earlier =
                 table.managed()
                         .restoreSummary()
                         .map(RestoreSummary::sourceTableId)
+                        .filter(id -> !deleted.contains(id))
                         .filter(id ->
                                 !restorable.containsKey(table.id())
                                         && table.name().value().equals(restorable.get(id)));
