@@ -60,6 +60,20 @@ class LinkedPeerTest {
     }
 
     @Test
+    void aRegionCannotLeaveUnderAnotherNameAndReturn() {
+        user.calledBy("sa").gossip(gossip("new", "sa"));
+        LocalPeer eu = user.calledBy("eu");
+        PeerGossipRequest.Builder renamed = gossip("eu", "other").toBuilder();
+        renamed.getGroupBuilder().getMembersBuilder(0).setPhase(Phase.REMOVED);
+
+        eu.gossip(renamed.build());
+
+        assertThat(us.replica().memberIn("eu")).isEmpty();
+        assertThatThrownBy(() -> eu.gossip(gossip("again", "eu")))
+                .hasMessageContaining("does not list");
+    }
+
+    @Test
     void aNewRegionIntroducesItself() {
         user.calledBy("sa").gossip(gossip("new", "sa"));
 

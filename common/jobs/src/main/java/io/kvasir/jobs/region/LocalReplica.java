@@ -225,7 +225,9 @@ record LocalReplica(Table table, MemberState state) {
                 .setId(own.getId())
                 .addAllMembers(
                         highest(
-                                both.getMembersList(),
+                                both.getMembersList().stream()
+                                        .map(each -> inKnownRegion(both, each))
+                                        .toList(),
                                 GroupMember::getId,
                                 Comparator.comparing(GroupMember::getPhase)))
                 .addAllSettings(
@@ -234,6 +236,14 @@ record LocalReplica(Table table, MemberState state) {
                                 SharedSetting::getName,
                                 Comparator.comparingLong(SharedSetting::getChangedMs)
                                         .thenComparing(SharedSetting::getMember)))
+                .build();
+    }
+
+    /// Only a member's phase changes. A linked region that could rename its member would leave no
+    /// record of its removal, and could return by itself.
+    private static GroupMember inKnownRegion(ReplicaGroup group, GroupMember listed) {
+        return member(group, listed.getId()).orElseThrow().toBuilder()
+                .setPhaseValue(listed.getPhaseValue())
                 .build();
     }
 
