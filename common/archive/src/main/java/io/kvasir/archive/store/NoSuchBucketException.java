@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class NoSuchBucketException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    NoSuchBucketException(String message) {
+    public NoSuchBucketException(String message) {
         super(message);
     }
 }

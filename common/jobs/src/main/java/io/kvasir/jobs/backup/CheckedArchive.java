@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.proto.internal.v1.ArchiveView;
@@ -139,7 +140,7 @@ final class CheckedArchive {
 
     private ArchiveMarks.Listing check(boolean writes) {
         ArchiveMarks marks = marks();
-        ArchiveMarks.Listing listing = marks.list();
+        ArchiveMarks.Listing listing = list(marks);
         String mismatch =
                 marks.missingKey(listing)
                         .map(key ->
@@ -169,6 +170,19 @@ final class CheckedArchive {
                         .build();
         isClaimed = mismatch.isEmpty() && writes;
         return listing;
+    }
+
+    /// A missing bucket has no marks. Some stores create it with the first write, and the others
+    /// reject that write.
+    private ArchiveMarks.Listing list(ArchiveMarks marks) {
+        try {
+            return marks.list();
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof NoSuchBucketException && setup.isEmpty()) {
+                return new ArchiveMarks.Listing(List.of());
+            }
+            throw e;
+        }
     }
 
     private void writeSetup(

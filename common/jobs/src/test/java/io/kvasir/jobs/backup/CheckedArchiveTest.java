@@ -1,5 +1,7 @@
 package io.kvasir.jobs.backup;
 
+import java.io.InputStream;
+import io.kvasir.archive.store.NoSuchBucketException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -94,6 +96,40 @@ class CheckedArchiveTest {
 
         assertThat(router(NEW).allowsJobs()).isFalse();
         assertThat(router(OLD).allowsJobs()).isTrue();
+    }
+
+    @Test
+    void writesToAStoreThatCreatesItsBucketWithTheFirstWrite() {
+        ObjectStore bucket = objects;
+        objects =
+                new ObjectStore() {
+                    @Override
+                    public List<Entry> list(String prefix) throws IOException {
+                        if (bucket.list("").isEmpty()) {
+                            throw new NoSuchBucketException("the bucket does not exist");
+                        }
+                        return bucket.list(prefix);
+                    }
+
+                    @Override
+                    public void put(String key, byte[] content) throws IOException {
+                        bucket.put(key, content);
+                    }
+
+                    @Override
+                    public InputStream open(String key) throws IOException {
+                        return bucket.open(key);
+                    }
+
+                    @Override
+                    public void delete(String key) throws IOException {
+                        bucket.delete(key);
+                    }
+                };
+
+        MapCopies.write(router(OLD).store(), MAP);
+
+        assertThat(MapCopies.newest(store(OLD), CLUSTER)).contains(MAP);
     }
 
     @Test
