@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -203,7 +204,7 @@ class BackupSetupCommandTest {
                             "cluster:1 tables{" + table.formatted("secret") + "}",
                             MapUpdate.class));
         }
-        describe("rebuild{source_cluster:1 stage:CONFIGURED}");
+        describe("rebuild{source_cluster:1}");
         responses.put(
                 "ListRecoverableTables",
                 """
@@ -239,7 +240,7 @@ class BackupSetupCommandTest {
                             """,
                             MapUpdate.class));
         }
-        describe("rebuild{source_cluster:1 stage:CONFIGURED}");
+        describe("rebuild{source_cluster:1}");
         responses.put(
                 "ListRecoverableTables",
                 "tables{table:'Orders' table_id:'t1' deleted:true windows{from_ms:1 to_ms:2}}");
@@ -249,6 +250,102 @@ class BackupSetupCommandTest {
         assertThat(output.toString(StandardCharsets.UTF_8))
                 .contains("table Orders is not in the archive");
         assertThat(changes.getLast()).contains("lacks_data: true");
+    }
+
+    @Test
+    void aRebuildRecordsItsTablesBeforeItLetsClientsIn() throws IOException {
+        archive("Done", "Failed");
+        restores("Done");
+        describe("rebuild{source_cluster:1}");
+
+        assertThat(run("backup rebuild")).as("%s", output).isEqualTo(1);
+
+        assertThat(calls.subList(calls.indexOf("ChangeBackupSetup"), calls.size()))
+                .anyMatch(call -> call.endsWith("Settings"))
+                .doesNotContain("RestoreTable", "UpdateTable");
+        assertThat(changes.get(changes.size() - 2))
+                .contains("TABLES_TRIED", "unfinished_tables: \"Failed\"");
+        assertThat(changes.getLast())
+                .contains("CONFIGURED", "unfinished_tables: \"Failed\"")
+                .doesNotContain("Done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TABLES_TRIED", "CONFIGURED"})
+    void aRepeatedRebuildDoesNotRestoreADeletedTable(String stage) throws IOException {
+        archive("Deleted", "Failed");
+        restores("Failed");
+        describe("rebuild{source_cluster:1 stage:%s unfinished_tables:'Failed'}".formatted(stage));
+
+        assertThat(run("backup rebuild")).as("%s", output).isZero();
+
+        assertThat(String.join("", changes))
+                .contains("target_table: \"Failed\"", "expires")
+                .doesNotContain("Deleted");
+        assertThat(changes.getLast()).contains("COMPLETE").doesNotContain("unfinished_tables");
+        assertThat(calls.stream().anyMatch(call -> call.endsWith("Settings")))
+                .isEqualTo(stage.equals("TABLES_TRIED"));
+    }
+
+    @Test
+    void aRepeatedRebuildKeepsAFinishedTableAndRemembersALoss() throws IOException {
+        archive("Done");
+        restores("Done");
+        describe("rebuild{source_cluster:1 stage:TABLES_TRIED lacks_data:true}");
+
+        assertThat(run("backup rebuild")).as("%s", output).isEqualTo(1);
+
+        assertThat(calls).doesNotContain("RestoreTable", "UpdateTable");
+        assertThat(changes.getLast()).contains("COMPLETE", "lacks_data: true");
+    }
+
+    @Test
+    void aRebuildLetsNoClientInIfItCannotRecordAllFailures() throws IOException {
+        archive(IntStream.rangeClosed(0, 1000).mapToObj(n -> "Table" + n).toArray(String[]::new));
+        restores("Other");
+        describe("rebuild{source_cluster:1}");
+
+        assertThat(run("backup rebuild")).isEqualTo(1);
+
+        assertThat(calls.stream().distinct())
+                .contains("RestoreTable")
+                .noneMatch(call -> call.endsWith("Settings") || call.equals("ChangeBackupSetup"));
+    }
+
+    /// Archives cluster 1 with these tables. Each has its name as its id, and a TTL.
+    private void archive(String... names) throws IOException {
+        StringBuilder tables = new StringBuilder();
+        StringBuilder recoverable = new StringBuilder();
+        for (String name : names) {
+            tables.append("tables{%s}".formatted(table(name, "time_to_live_attribute:'expires'")));
+            recoverable.append(
+                    "tables{table:'%s' table_id:'%1$s' windows{from_ms:1 to_ms:2}}"
+                            .formatted(name));
+        }
+        archiveMap(tables.toString());
+        responses.put("ListRecoverableTables", recoverable.toString());
+    }
+
+    private void archiveMap(String tables) throws IOException {
+        try (ObjectStore objects = Archive.of(access).store()) {
+            BackupStore store = new BackupStore(objects, ArchiveKeys.of(List.of(KEY)));
+            new ArchiveMarks(store, 1)
+                    .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
+            MapCopies.write(store, TextFormat.parse("cluster:1 " + tables, MapUpdate.class));
+        }
+    }
+
+    private static String table(String name, String settings) {
+        return "name:'%s' id:'%1$s' keyspace:9 state:ACTIVE key_schema{partition_key{name:'id' type:S}} settings{on_demand{} %s}"
+                .formatted(name, settings);
+    }
+
+    /// Lets the restore of this table succeed, and that of every other table fail.
+    private void restores(String name) {
+        String table = "table{" + table(name, "") + "}";
+        String restore = "state:COMPLETED source{table_id:'%s'} %s".formatted(name, table);
+        List.of("RestoreTable", "DescribeRestore").forEach(each -> responses.put(each, restore));
+        List.of("DescribeTable", "UpdateTable").forEach(each -> responses.put(each, table));
     }
 
     private void describe(String rebuild) {

@@ -48,10 +48,12 @@ import picocli.CommandLine.Parameters;
 /// It first only reads, so a wrong file changes nothing. Its first change gives the new cluster the
 /// archive, and records the source and a stage, from which a repeated command continues:
 ///
-/// - `STARTED`: restore the tables, and then the settings, shared names and users. The users come
-///   last, so that no client works with half of the tables.
-/// - `CONFIGURED`: a table's restore has failed, and only the tables are tried again. Restoring the
-///   users again could revive a key that was removed since.
+/// - `STARTED`: restore the tables, and record which have failed. From then on a repeat changes
+///   only those, because clients may have changed or deleted the others.
+/// - `TABLES_TRIED`: restore the settings, shared names and users. The users come last, so that no
+///   client works before the tables are recorded.
+/// - `CONFIGURED`: only the failed tables are tried again. Restoring the users again could revive a
+///   key that was removed since.
 /// - `COMPLETE`: nothing is changed. The recovery file now stands for the new cluster.
 @Command(
         name = "rebuild",
@@ -66,6 +68,9 @@ public final class RebuildCommand implements Callable<Integer> {
 
     /// Longer than a plausible difference of clocks.
     private static final Duration SILENT_FOR_SURE = Duration.ofDays(1);
+
+    /// The list is part of the cluster's secrets, whose size is limited.
+    private static final int UNFINISHED_TABLES_MAX = 1000;
 
     private static final String CLIENTS =
             """
@@ -186,29 +191,42 @@ public final class RebuildCommand implements Callable<Integer> {
         Rebuild rebuild = status.getSetup().getRebuild();
         RebuiltTables.Outcome tables =
                 new RebuiltTables(screen, client, status.getSetup(), map).restore(atCommon);
-        if (rebuild.getStage() == Rebuild.Stage.STARTED) {
+        if (tables.unfinished().size() > UNFINISHED_TABLES_MAX) {
+            throw new IOException(
+                    "%d tables are not restored, so the users and settings are not either; repeat the command"
+                            .formatted(tables.unfinished().size()));
+        }
+        if (rebuild.getStage() != Rebuild.Stage.CONFIGURED) {
+            status = advance(client.admin(), status, access, Rebuild.Stage.TABLES_TRIED, tables);
             restoreSettings(client.admin(), config, rebuild.getIsCopy());
             restoreNames(client.admin(), source.archived().getSharedNamesList());
             restoreUsers(client.admin(), config);
         }
-        boolean hasFailed = tables == RebuiltTables.Outcome.FAILED;
-        BackupSetup.Builder done = status.getSetup().toBuilder();
-        done.getRebuildBuilder()
-                .setStage(hasFailed ? Rebuild.Stage.CONFIGURED : Rebuild.Stage.COMPLETE)
-                .setLacksData(tables == RebuiltTables.Outcome.INCOMPLETE);
-        done.addKeys(
+        Rebuild.Stage stage =
+                tables.unfinished().isEmpty() ? Rebuild.Stage.COMPLETE : Rebuild.Stage.CONFIGURED;
+        var _ = advance(client.admin(), status, access, stage, tables);
+        return report(tables);
+    }
+
+    private static BackupSetupStatus advance(
+            ClusterAdmin admin,
+            BackupSetupStatus status,
+            BackupSetup access,
+            Rebuild.Stage stage,
+            RebuiltTables.Outcome tables) {
+        BackupSetup.Builder next = status.getSetup().toBuilder();
+        next.getRebuildBuilder()
+                .setStage(stage)
+                .setLacksData(tables.lacksData())
+                .clearUnfinishedTables()
+                .addAllUnfinishedTables(tables.unfinished());
+        next.addKeys(
                 ArchiveKeys.of(access.getKeysList())
                         .find(status.getKeyIds(0))
                         .orElseThrow(() ->
                                 new InvalidArgumentException(
                                         "the recovery file is outdated, because this cluster's key was rotated since")));
-        client.admin().changeBackupSetup(withAccess(done, access));
-        if (hasFailed) {
-            screen.err()
-                    .println(
-                            "error: not all tables are restored; repeat the command to try them again");
-        }
-        return tables == RebuiltTables.Outcome.COMPLETE ? 0 : 1;
+        return admin.changeBackupSetup(withAccess(next, access));
     }
 
     private int repeated(ArchivedCluster source, Rebuild rebuild) {
@@ -217,12 +235,22 @@ public final class RebuildCommand implements Callable<Integer> {
                         "This cluster was already rebuilt from cluster "
                                 + source
                                 + "; nothing was changed.");
-        if (rebuild.getLacksData()) {
+        return report(new RebuiltTables.Outcome(List.of(), rebuild.getLacksData()));
+    }
+
+    /// Returns the exit status.
+    private int report(RebuiltTables.Outcome tables) {
+        if (!tables.unfinished().isEmpty()) {
+            screen.err()
+                    .println(
+                            "error: not all tables are restored; repeat the command to try them again");
+        }
+        if (tables.lacksData()) {
             screen.err()
                     .println(
                             "error: the archive lacked tables or writes; compare `kvasir table list` with `kvasir backup list`");
         }
-        return rebuild.getLacksData() ? 1 : 0;
+        return tables.unfinished().isEmpty() && !tables.lacksData() ? 0 : 1;
     }
 
     private static BackupSetup withAccess(BackupSetup.Builder setup, BackupSetup access) {

@@ -22,6 +22,7 @@ import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +38,10 @@ import java.util.stream.Collectors;
 /// ordinary restore leaves out. Only the map is authenticated, so all that decides access to a
 /// table comes from there: its name, tags and resource policy.
 record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapUpdate map) {
-    enum Outcome {
-        COMPLETE,
-        /// The archive lacks a table or some of its writes, so another attempt would not help.
-        INCOMPLETE,
-        FAILED
-    }
+    /// @param unfinished the old ids of the tables that another attempt may restore
+    /// @param lacksData the archive lacks a table or some of its writes, so another attempt would
+    ///   not help
+    record Outcome(List<String> unfinished, boolean lacksData) {}
 
     Outcome restore(boolean atCommon) throws IOException, InterruptedException {
         List<Table> tables =
@@ -52,14 +51,19 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                                 table.state() != Table.State.DELETING
                                         && !SystemTableNames.contains(table.name().value()))
                         .toList();
+        // Finished tables stay in the plan, so that a repeat selects the same common moment.
         RestorePlan plan = plan(tables, atCommon);
-        var _ = new TableRestores(screen, new Output(), false).all(client, plan);
+        List<String> due =
+                tables.stream().filter(this::isDue).map(table -> table.name().value()).toList();
+        var _ = new TableRestores(screen, new Output(), false).all(client, plan.only(due));
         boolean isComplete = plan.problems().isEmpty();
-        boolean hasFailed = false;
+        List<String> unfinished = new ArrayList<>();
         for (Table table : tables) {
             RestoreSource source = plan.sources().get(table.name().value());
             if (source != null) {
-                hasFailed |= !finish(table, source);
+                if (isDue(table) && !finish(table, source)) {
+                    unfinished.add(table.id());
+                }
             } else if (table.managed().declinesRecovery()) {
                 screen.warn(
                         "table "
@@ -73,7 +77,13 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                 isComplete = false;
             }
         }
-        return hasFailed ? Outcome.FAILED : isComplete ? Outcome.COMPLETE : Outcome.INCOMPLETE;
+        return new Outcome(unfinished, !isComplete || setup.getRebuild().getLacksData());
+    }
+
+    /// Clients may have changed or deleted a table that an earlier run has finished.
+    private boolean isDue(Table table) {
+        return setup.getRebuild().getStage() == BackupSetup.Rebuild.Stage.STARTED
+                || setup.getRebuild().getUnfinishedTablesList().contains(table.id());
     }
 
     private RestorePlan plan(List<Table> tables, boolean atCommon) {

@@ -162,6 +162,13 @@ record RestorePlan(
         return new RestorePlan(chosen, deleted, later, problems, ambiguous);
     }
 
+    /// The same plan, but with the sources of only these tables.
+    RestorePlan only(List<String> tables) {
+        SortedMap<String, RestoreSource> chosen = new TreeMap<>(sources);
+        chosen.keySet().retainAll(Set.copyOf(tables));
+        return new RestorePlan(chosen, deleted, later, problems, ambiguous);
+    }
+
     /// Returns the names that the backups show for two tables at the same time. Such tables must
     /// belong to different clusters.
     private static Stream<String> coexisting(List<Backup> backups, long timeMs) {
