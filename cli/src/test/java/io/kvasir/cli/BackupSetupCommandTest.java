@@ -312,6 +312,43 @@ class BackupSetupCommandTest {
                 .noneMatch(call -> call.endsWith("Settings") || call.equals("ChangeBackupSetup"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"key_ids:'", "credentials_digest:'", "location:'"})
+    void aRepeatedRebuildRejectsAnOutdatedFileBeforeAnyChange(String field) throws IOException {
+        archive("Failed");
+        restores("Failed");
+        describe("rebuild{source_cluster:1 stage:CONFIGURED unfinished_tables:'Failed'}");
+        responses.compute("DescribeBackupSetup", (_, status) -> status.replace(field, field + "0"));
+
+        assertThat(run("backup rebuild")).as("%s", output).isEqualTo(2);
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("outdated");
+        assertThat(calls).containsOnly("DescribeBackupSetup");
+    }
+
+    @Test
+    void aRebuildContinuesWithTheFileOfALaterRotation() throws IOException {
+        archive("Failed");
+        restores("Failed");
+        ByteString rotated = ArchiveKeys.generate();
+        access = access.toBuilder().setKeys(0, rotated).build();
+        try (ObjectStore objects = Archive.of(access).store()) {
+            new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(rotated))), 2)
+                    .writeSetup(
+                            ArchivedSetup.newBuilder()
+                                    .setSetup(access.toBuilder().addKeys(KEY))
+                                    .build());
+        }
+        new RecoveryFile(new ClusterId(2), access).write(file);
+        describe("rebuild{source_cluster:1 stage:CONFIGURED unfinished_tables:'Failed'}");
+
+        assertThat(run("backup rebuild")).as("%s", output).isZero();
+        assertThat(changes.getLast()).contains("COMPLETE");
+
+        describe("rebuild{source_cluster:1 stage:COMPLETE}");
+        assertThat(run("backup rebuild")).isEqualTo(2);
+    }
+
     /// Archives cluster 1 with these tables. Each has its name as its id, and a TTL.
     private void archive(String... names) throws IOException {
         StringBuilder tables = new StringBuilder();
@@ -352,8 +389,8 @@ class BackupSetupCommandTest {
         String status =
                 "cluster:2 credentials_digest:'%s' key_ids:'%s' setup{archive:'backups' location:'%s' %s}"
                         .formatted(
-                                RecoveryFile.credentialsDigest(access, KEY),
-                                ArchiveKeys.of(List.of(KEY)).ids().getFirst(),
+                                RecoveryFile.credentialsDigest(access, access.getKeys(0)),
+                                ArchiveKeys.of(access.getKeysList()).ids().getFirst(),
                                 access.getLocation(),
                                 rebuild);
         responses.put("DescribeBackupSetup", status);

@@ -1,5 +1,6 @@
 package io.kvasir.cli.backup;
 
+import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.CorruptArchiveException;
@@ -150,7 +151,11 @@ public final class RebuildCommand implements Callable<Integer> {
 
     private ArchivedCluster source(
             ObjectStore objects, RecoveryFile recovery, BackupSetupStatus status) {
-        if (recovery.cluster().value() == status.getCluster()
+        boolean isOwnFile = recovery.cluster().value() == status.getCluster();
+        boolean isUnfinished =
+                status.getSetup().hasRebuild()
+                        && status.getSetup().getRebuild().getStage() != Rebuild.Stage.COMPLETE;
+        if ((isOwnFile && !isUnfinished)
                 || (status.hasSetup() && !status.getSetup().hasRebuild())) {
             throw new InvalidArgumentException(
                     "this cluster has backups of its own; rebuild into a new cluster, or restore single tables with `kvasir backup restore`");
@@ -165,7 +170,18 @@ public final class RebuildCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "this cluster is a rebuild of cluster " + begun + "; use a new one");
         }
-        return ArchivedCluster.open(objects, recovery, begun);
+        return ArchivedCluster.open(
+                objects, isOwnFile ? withEarlierKeys(objects, recovery) : recovery, begun);
+    }
+
+    /// A `backup setup` during the rebuild writes a file for the new cluster, which may lack the
+    /// key of the old one.
+    private static RecoveryFile withEarlierKeys(ObjectStore objects, RecoveryFile own) {
+        BackupSetup archived =
+                ArchivedCluster.open(objects, own, own.cluster()).archived().getSetup();
+        return new RecoveryFile(
+                own.cluster(),
+                own.access().toBuilder().clearKeys().addAllKeys(archived.getKeysList()).build());
     }
 
     private int rebuild(
@@ -176,6 +192,9 @@ public final class RebuildCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         if (before.getSetup().getRebuild().getStage() == Rebuild.Stage.COMPLETE) {
             return repeated(source, before.getSetup().getRebuild());
+        }
+        if (before.hasSetup()) {
+            requireCurrent(before, access);
         }
         MapUpdate map =
                 MapCopies.newestAuthentic(source.store(), source.id().value())
@@ -208,6 +227,30 @@ public final class RebuildCommand implements Callable<Integer> {
         return report(tables);
     }
 
+    /// Recording a stage also stores the file's location and credentials, so an older file would
+    /// undo a move of the archive or a rotation.
+    private void requireCurrent(BackupSetupStatus status, BackupSetup access) {
+        String digest = RecoveryFile.credentialsDigest(access, currentKey(status, access));
+        if (!access.getLocation().equals(status.getSetup().getLocation())) {
+            throw outdated("archive is now " + status.getSetup().getLocation(), "");
+        }
+        if (!credentials.areGiven() && !digest.equals(status.getCredentialsDigest())) {
+            throw outdated("credentials differ", ", or pass --new-credentials");
+        }
+    }
+
+    private static ByteString currentKey(BackupSetupStatus status, BackupSetup access) {
+        return ArchiveKeys.of(access.getKeysList())
+                .find(status.getKeyIds(0))
+                .orElseThrow(() -> outdated("key was rotated since", ""));
+    }
+
+    private static InvalidArgumentException outdated(String change, String alternative) {
+        return new InvalidArgumentException(
+                "the recovery file is outdated, because this cluster's %s; use the file of the last `kvasir backup setup`%s"
+                        .formatted(change, alternative));
+    }
+
     private static BackupSetupStatus advance(
             ClusterAdmin admin,
             BackupSetupStatus status,
@@ -220,12 +263,7 @@ public final class RebuildCommand implements Callable<Integer> {
                 .setLacksData(tables.lacksData())
                 .clearUnfinishedTables()
                 .addAllUnfinishedTables(tables.unfinished());
-        next.addKeys(
-                ArchiveKeys.of(access.getKeysList())
-                        .find(status.getKeyIds(0))
-                        .orElseThrow(() ->
-                                new InvalidArgumentException(
-                                        "the recovery file is outdated, because this cluster's key was rotated since")));
+        next.addKeys(currentKey(status, access));
         return admin.changeBackupSetup(withAccess(next, access));
     }
 
