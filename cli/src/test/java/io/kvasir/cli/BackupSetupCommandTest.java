@@ -349,6 +349,30 @@ class BackupSetupCommandTest {
         assertThat(run("backup rebuild")).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSourceThatStandsInIsALossUnlessTheTableOptedOut(boolean optedOut) throws IOException {
+        archiveMap(
+                """
+                tables{name:'Orders' id:'t2' keyspace:9 state:ACTIVE
+                  key_schema{partition_key{name:'id' type:S}} settings{on_demand{}}
+                  managed{declines_recovery:%s
+                    restore_summary{source_table:'Orders' source_table_id:'Orders'}}}
+                """
+                        .formatted(optedOut));
+        responses.put(
+                "ListRecoverableTables",
+                "tables{table:'Orders' table_id:'Orders' windows{from_ms:1 to_ms:2}}");
+        restores("Orders");
+        describe("rebuild{source_cluster:1}");
+
+        assertThat(run("backup rebuild")).as("%s", output).isEqualTo(optedOut ? 0 : 1);
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("lacks the writes since");
+        assertThat(changes.getLast()).contains("COMPLETE");
+        assertThat(changes.getLast().contains("lacks_data: true")).isEqualTo(!optedOut);
+    }
+
     /// Archives cluster 1 with these tables. Each has its name as its id, and a TTL.
     private void archive(String... names) throws IOException {
         StringBuilder tables = new StringBuilder();

@@ -61,6 +61,9 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         for (Table table : tables) {
             RestoreSource source = plan.sources().get(table.name().value());
             if (source != null) {
+                if (!source.getTableId().equals(table.id())) {
+                    isComplete &= reportStandIn(table);
+                }
                 if (isDue(table) && !finish(table, source)) {
                     unfinished.add(table.id());
                 }
@@ -141,20 +144,28 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
     /// table from which that one was restored then stands in, unless it is deleted: the plan would
     /// skip it, and the loss would go unreported.
     private String archivedId(Table table, Map<String, String> restorable, Set<String> deleted) {
-        Optional<String> earlier =
-                table.managed()
-                        .restoreSummary()
-                        .map(RestoreSummary::sourceTableId)
-                        .filter(id -> !deleted.contains(id))
-                        .filter(id ->
-                                !restorable.containsKey(table.id())
-                                        && table.name().value().equals(restorable.get(id)));
-        earlier.ifPresent(_ ->
-                screen.warn(
-                        "table "
-                                + table.name()
-                                + " was not archived after its last restore, and lacks the writes since"));
-        return earlier.orElse(table.id());
+        return table.managed()
+                .restoreSummary()
+                .map(RestoreSummary::sourceTableId)
+                .filter(id -> !deleted.contains(id))
+                .filter(id ->
+                        !restorable.containsKey(table.id())
+                                && table.name().value().equals(restorable.get(id)))
+                .orElse(table.id());
+    }
+
+    /// Returns whether the loss is acceptable, which it is only if the table had opted out.
+    private boolean reportStandIn(Table table) {
+        String loss =
+                "table "
+                        + table.name()
+                        + " was not archived after its last restore, and lacks the writes since";
+        if (table.managed().declinesRecovery()) {
+            screen.warn(loss);
+            return true;
+        }
+        screen.err().println("error: " + loss);
+        return false;
     }
 
     /// Returns whether the table is restored, and has its settings.
