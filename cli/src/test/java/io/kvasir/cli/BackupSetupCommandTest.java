@@ -135,7 +135,9 @@ class BackupSetupCommandTest {
 
     @Test
     void remembersThatTheScheduleWasSkipped() {
-        describe("rebuild{source_cluster:1}");
+        describe("rebuild{source_cluster:1} skips_schedule:true");
+        responses.compute(
+                "DescribeBackupSetup", (_, status) -> status.replace("skips_schedule:true", ""));
         assertThat(run("backup setup --no-schedule --recovery-file")).isZero();
         assertThat(changes.getLast()).contains("skips_schedule: true");
 
@@ -143,6 +145,17 @@ class BackupSetupCommandTest {
         assertThat(run("backup setup --rotate-key --recovery-file")).isZero();
 
         assertThat(changes.getLast()).contains("skips_schedule: true");
+        assertThat(calls).doesNotContain("ChangeSettings");
+    }
+
+    @Test
+    void startsNoScheduleIfOnlyTheArchiveRemembersThatItWasSkipped() throws IOException {
+        new RecoveryFile(new ClusterId(2), access).write(file);
+        describe("skips_schedule:true");
+        responses.put("DescribeBackupSetup", "cluster:2");
+
+        assertThat(run("backup setup --recovery-file")).as("%s", output).isZero();
+
         assertThat(calls).doesNotContain("ChangeSettings");
     }
 

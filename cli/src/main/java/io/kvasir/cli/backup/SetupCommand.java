@@ -144,7 +144,7 @@ public final class SetupCommand implements Callable<Integer> {
             written.write(file);
             Files.deleteIfExists(pending);
             print(before, after);
-            if (!setup.getSkipsSchedule()) {
+            if (!after.getSetup().getSkipsSchedule()) {
                 schedule(client);
             }
         }

@@ -217,15 +217,17 @@ public record BackupSetupEditor(
                 .toList();
     }
 
-    /// Adds the keys and the progress of a rebuild from the setup that is stored in the archive.
-    /// After a recovery that has lost the cluster's secrets, only the archive has them.
-    private static BackupSetup resumed(ArchiveMarks marks, BackupSetup next) {
+    /// Adds the keys, the progress of a rebuild and the choice to skip the schedule from the setup
+    /// that is stored in the archive. After a recovery that has lost the cluster's secrets, only
+    /// the archive has them.
+    static BackupSetup resumed(ArchiveMarks marks, BackupSetup next) {
         ArchiveMarks.Listing listing = marks.list();
         if (!listing.hasSetup() || marks.missingKey(listing).isPresent()) {
             return next;
         }
         BackupSetup archived = marks.readSetup().getSetup();
         BackupSetup.Builder all = next.toBuilder();
+        all.setSkipsSchedule(next.getSkipsSchedule() || archived.getSkipsSchedule());
         archived.getKeysList().stream()
                 .filter(key -> !next.getKeysList().contains(key))
                 .forEach(all::addKeys);

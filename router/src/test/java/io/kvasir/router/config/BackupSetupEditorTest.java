@@ -3,6 +3,11 @@ package io.kvasir.router.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,6 +29,21 @@ class BackupSetupEditorTest {
         assertThat(isInPlace("main", "s3://b/p/?region=r&endpoint=http://one/")).isTrue();
         assertThatThrownBy(() -> isInPlace("backups", "file:///mnt/x/"))
                 .hasMessageContaining("--name nearby");
+    }
+
+    @Test
+    void aSkippedScheduleSurvivesTheLossOfTheSecrets() {
+        BackupSetup plain = BackupSetup.newBuilder().addKeys(ArchiveKeys.generate()).build();
+        BackupSetup skipping = plain.toBuilder().setSkipsSchedule(true).build();
+        var store = new BackupStore(new MemoryObjectStore(), ArchiveKeys.of(plain.getKeysList()));
+        var marks = new ArchiveMarks(store, 1);
+
+        marks.writeSetup(ArchivedSetup.newBuilder().setSetup(plain).build());
+        assertThat(BackupSetupEditor.resumed(marks, plain).getSkipsSchedule()).isFalse();
+        assertThat(BackupSetupEditor.resumed(marks, skipping).getSkipsSchedule()).isTrue();
+
+        marks.writeSetup(ArchivedSetup.newBuilder().setSetup(skipping).build());
+        assertThat(BackupSetupEditor.resumed(marks, plain).getSkipsSchedule()).isTrue();
     }
 
     @Test
