@@ -75,6 +75,12 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
             if (seen.contains(successor)) {
                 continue;
             }
+            // The successor may have had newer data, so skipping it could restore an old state.
+            if (!new ArchiveMarks(store, successor).list().hasSetup()) {
+                throw new InvalidArgumentException(
+                        "cluster %s has a mark that names cluster %s as its successor, but %s holds no setup of that one; copy its objects back, or rebuild the earlier cluster with `kvasir backup rebuild --cluster %1$s`"
+                                .formatted(id, new ClusterId(successor), objects));
+            }
             ArchivedCluster next = open(objects, file, new ClusterId(successor));
             Rebuild rebuild = next.archived.getSetup().getRebuild();
             // A mark needs no key, so it counts only if the successor's own setup confirms it.

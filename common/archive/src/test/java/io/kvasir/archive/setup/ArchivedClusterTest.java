@@ -92,6 +92,18 @@ class ArchivedClusterTest {
     }
 
     @Test
+    void namesTheWayPastASuccessorWithoutASetup() throws IOException {
+        write(1, 10, null, KEY);
+        objects.put("maps/0000000000000001/successor-0000000000000003", new byte[1]);
+
+        assertThatThrownBy(() -> latest(KEY))
+                .hasMessageContaining("successor")
+                .hasMessageContaining("--cluster " + new ClusterId(1))
+                .hasMessageNotContaining("recovery file");
+        assertThat(ArchivedCluster.open(objects, file(KEY), new ClusterId(1)).id().value()).isOne();
+    }
+
+    @Test
     void doesNotGuessAfterAnUnfinishedRebuildOrIfTheOldClusterRanAgain() {
         write(1, 10, null, KEY);
         write(2, 20, OF_FIRST.toBuilder().setStage(Rebuild.Stage.CONFIGURED).build(), KEY);
