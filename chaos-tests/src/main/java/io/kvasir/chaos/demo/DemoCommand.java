@@ -1,11 +1,11 @@
 package io.kvasir.chaos.demo;
 
-import java.time.Duration;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.file.DirectoryContent;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

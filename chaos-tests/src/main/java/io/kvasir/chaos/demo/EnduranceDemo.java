@@ -80,7 +80,8 @@ final class EnduranceDemo {
     }
 
     private void endure(EnduranceLoad load, int rate) throws Exception {
-        report.step("create tables and set up backups", () -> load.prepare(cluster.archive().path()));
+        report.step(
+                "create tables and set up backups", () -> load.prepare(cluster.archive().path()));
         SteadyWrites requests = new SteadyWrites(rate, load::send);
         try (requests) {
             for (int i = 1; i <= PERIODS; i++) {

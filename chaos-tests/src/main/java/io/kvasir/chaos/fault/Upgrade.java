@@ -1,10 +1,9 @@
 package io.kvasir.chaos.fault;
 
-import io.kvasir.proto.v1.HealthReport.Verdict;
-import io.kvasir.chaos.tls.Connections;
 import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
+import io.kvasir.chaos.tls.Connections;
 import io.kvasir.launcher.Build;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
@@ -12,6 +11,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.FinalizeUpgradeRequest;
+import io.kvasir.proto.v1.HealthReport.Verdict;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
@@ -166,7 +166,9 @@ public final class Upgrade {
                 new Fault(
                         "clients of the earlier build",
                         Duration.ZERO,
-                        () -> OldVersionClients.work(before, cluster.endpoints(), connections, work),
+                        () ->
+                                OldVersionClients.work(
+                                        before, cluster.endpoints(), connections, work),
                         () -> ""));
     }
 

@@ -174,12 +174,7 @@ public record VerifyOptions(
                 topology.machines()
                         ? MachineCluster.create(directory, nodes, backend.make(), needsDisks, build)
                         : DisposableCluster.create(
-                                directory,
-                                layout,
-                                backend.make(),
-                                needsDisks,
-                                unsafe,
-                                build);
+                                directory, layout, backend.make(), needsDisks, unsafe, build);
         if (leaderLeases) {
             cluster.nodes().forEach(node -> node.change("leader-leases", "true"));
         }

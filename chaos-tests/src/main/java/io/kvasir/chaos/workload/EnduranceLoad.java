@@ -1,6 +1,5 @@
 package io.kvasir.chaos.workload;
 
-import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
@@ -12,14 +11,15 @@ import io.kvasir.client.Scan;
 import io.kvasir.client.TakenChange;
 import io.kvasir.client.TransactWrite;
 import io.kvasir.client.UpdateItem;
-import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.runtime.lifecycle.Polling;
 import java.nio.file.Path;
@@ -131,19 +131,21 @@ public final class EnduranceLoad implements AutoCloseable {
             case Integer n when n < 40 -> {
                 byte[] payload = new byte[PAYLOAD_BYTES];
                 random.nextBytes(payload);
-                client.update(increment(key).set("payload", AttributeValue.of(Bytes.ofOwned(payload))));
+                client.update(
+                        increment(key).set("payload", AttributeValue.of(Bytes.ofOwned(payload))));
                 increments.incrementAndGet();
             }
             case Integer n when n < 45 ->
-                client.transactWrite(
-                        TransactWrite.of()
-                                .put(PutItem.into(SESSIONS, session(number + "-a")))
-                                .put(PutItem.into(SESSIONS, session(number + "-b"))));
+                    client.transactWrite(
+                            TransactWrite.of()
+                                    .put(PutItem.into(SESSIONS, session(number + "-a")))
+                                    .put(PutItem.into(SESSIONS, session(number + "-b"))));
             case Integer n when n < 55 -> client.put(PutItem.into(SESSIONS, session("" + number)));
             case Integer n when n < 58 -> {
                 String event = "event-" + number;
                 unreadEvents.add(event);
-                client.put(PutItem.into(EVENTS, new ItemPlace(EVENTS, "" + key % 100).holding(event)));
+                client.put(
+                        PutItem.into(EVENTS, new ItemPlace(EVENTS, "" + key % 100).holding(event)));
             }
             case Integer n when n < 78 -> client.get(GetItem.from(COUNTERS, counter(key)).strong());
             case Integer n when n < 98 -> client.get(GetItem.from(COUNTERS, counter(key)));
@@ -194,7 +196,10 @@ public final class EnduranceLoad implements AutoCloseable {
     private List<String> differences() {
         List<String> found = new ArrayList<>();
         long sum =
-                client().pages(Scan.of(COUNTERS).strong()).items().mapToLong(ItemPlace::counted).sum();
+                client().pages(Scan.of(COUNTERS).strong())
+                        .items()
+                        .mapToLong(ItemPlace::counted)
+                        .sum();
         if (sum != increments.get()) {
             found.add("the counters add up to %d, not %d".formatted(sum, increments.get()));
         }
@@ -208,7 +213,8 @@ public final class EnduranceLoad implements AutoCloseable {
         }
         for (String table : List.of(COUNTERS, SESSIONS, EVENTS)) {
             List<Backup> backups =
-                    client().backups().list(ListBackupsRequest.newBuilder().setTable(table).build());
+                    client().backups()
+                            .list(ListBackupsRequest.newBuilder().setTable(table).build());
             long dueMs = Instant.now().minus(BACKUP_PERIOD.multipliedBy(2)).toEpochMilli();
             if (backups.size() != BACKUPS_KEPT
                     || backups.stream().allMatch(backup -> backup.getTimeMs() < dueMs)) {

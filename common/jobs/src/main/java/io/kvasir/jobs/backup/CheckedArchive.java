@@ -1,8 +1,8 @@
 package io.kvasir.jobs.backup;
 
-import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.proto.internal.v1.ArchiveView;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.v1.BackupSetup;

@@ -1,7 +1,5 @@
 package io.kvasir.jobs.backup;
 
-import java.io.InputStream;
-import io.kvasir.archive.store.NoSuchBucketException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,7 @@ import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.Versions;
 import io.kvasir.model.table.managed.Recovery;
@@ -19,6 +18,7 @@ import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.MapUpdate;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
