@@ -48,7 +48,9 @@ public enum PrivateMember {
     LOG_WORKER("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "fileLogWorker"),
     /// The trigger for evicting a log's cached entries.
     LOG_EVICTION("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "cacheEviction"),
-    LOG_EVICT("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "checkAndEvictCache()");
+    LOG_EVICT("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog", "checkAndEvictCache()"),
+    /// The maps of the cache of log positions, by term.
+    CACHED_TERMS("org.apache.ratis.util.BiWeakValueCache", "map");
 
     private static final String CALL = "()";
 

@@ -49,6 +49,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.protocol.TermIndexCache;
 import org.apache.ratis.server.raftlog.segmented.Tombstone;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
@@ -100,6 +101,7 @@ public final class RatisReplicationServer implements ReplicationServer {
     public RatisReplicationServer(
             RatisConfig config, FatalHandler fatal, ReplicationMetrics metrics) throws IOException {
         PrivateMember.requireAll();
+        TermIndexCache.disable();
         this(
                 config,
                 fatal,
