@@ -20,7 +20,6 @@ import io.kvasir.client.PutItem;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableIndex;
 import io.kvasir.launcher.RunningCluster;
-import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
@@ -36,11 +35,14 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.FeedRequest;
 import io.kvasir.proto.internal.v1.FeedSession;
 import io.kvasir.proto.internal.v1.IndexEntry;
+import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.PartitionRef;
+import io.kvasir.proto.internal.v1.ReadRequest;
+import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.StorageGrpc.StorageBlockingStub;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.DataGrpc;
-import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.Node;
 import io.kvasir.proto.v1.NodeStatus;
@@ -64,6 +66,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -312,6 +315,8 @@ class IndexRepairIT {
         deletes.forEach(item -> step.addDeletes(entry(table, index, item)));
         // The cluster may be moving the partition's leadership.
         await().atMost(Duration.ofMinutes(1)).until(() -> isTaken(step.setNumber(++steps)));
+        // The check first looks entries up on any replica, and no router knows of this write.
+        await().atMost(Duration.ofMinutes(1)).until(() -> isAppliedEverywhere(step.getDeletes(0)));
     }
 
     private static ByteString entry(Table table, Index index, Item item) {
@@ -320,32 +325,70 @@ class IndexRepairIT {
     }
 
     private boolean isTaken(FeedRequest.Builder step) {
-        DescribeClusterResponse described = client.admin().describe();
-        Bytes key = ItemCodec.fromWire(step.getDeletes(0));
-        Partition partition =
-                described.getPartitionsList().stream()
-                        .map(PartitionStatus::getPartition)
-                        .filter(each -> range(each).contains(key))
-                        .findFirst()
-                        .orElseThrow();
+        Partition partition = partitionOf(step.getDeletes(0));
+        step.setPartition(reference(partition));
+        return call(partition.getLeader(), node -> node.feed(step.build()).getTaken())
+                .orElse(false);
+    }
+
+    /// Whether every replica of the key's partition has applied what its leader has.
+    private boolean isAppliedEverywhere(ByteString key) {
+        Partition partition = partitionOf(key);
+        ReadRequest read =
+                ReadRequest.newBuilder()
+                        .setPartition(reference(partition))
+                        .setConsistency(Consistency.EVENTUAL)
+                        .setKeys(KeysRead.newBuilder().addKeys(key))
+                        .build();
+        ReadRequest strong = read.toBuilder().setConsistency(Consistency.STRONG).build();
+        long applied = appliedIndex(partition.getLeader(), strong);
+        return applied > 0
+                && partition.getReplicasList().stream()
+                        .map(replica -> replica.substring(0, replica.lastIndexOf('.')))
+                        .allMatch(node -> appliedIndex(node, read) >= applied);
+    }
+
+    /// @return 0 if the node does not serve the read
+    private long appliedIndex(String nodeId, ReadRequest read) {
+        return call(nodeId, node -> node.read(read))
+                .filter(response -> !response.hasError())
+                .map(ReadResponse::getAppliedIndex)
+                .orElse(0L);
+    }
+
+    private Partition partitionOf(ByteString key) {
+        return client.admin().describe().getPartitionsList().stream()
+                .map(PartitionStatus::getPartition)
+                .filter(each -> range(each).contains(ItemCodec.fromWire(key)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// @return empty if there is no such node, as for a partition without a leader
+    private <T> Optional<T> call(String nodeId, Function<StorageBlockingStub, T> request) {
         Optional<String> address =
-                described.getNodesList().stream()
+                client.admin().describe().getNodesList().stream()
                         .map(NodeStatus::getNode)
-                        .filter(node -> node.getId().equals(partition.getLeader()))
+                        .filter(node -> node.getId().equals(nodeId))
                         .map(Node::getStorageAddress)
                         .findFirst();
         if (address.isEmpty()) {
-            return false;
+            return Optional.empty();
         }
-        step.setPartition(
-                PartitionRef.newBuilder().setId(partition.getId()).setEpoch(partition.getEpoch()));
         ManagedChannel channel =
                 ManagedChannelBuilder.forTarget(address.get()).usePlaintext().build();
         try {
-            return StorageGrpc.newBlockingStub(channel).feed(step.build()).getTaken();
+            return Optional.of(request.apply(StorageGrpc.newBlockingStub(channel)));
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static PartitionRef reference(Partition partition) {
+        return PartitionRef.newBuilder()
+                .setId(partition.getId())
+                .setEpoch(partition.getEpoch())
+                .build();
     }
 
     private static KeyRange range(Partition partition) {
