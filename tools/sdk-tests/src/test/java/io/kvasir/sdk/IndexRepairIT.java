@@ -100,11 +100,11 @@ class IndexRepairIT {
                 "repaired",
                 List.of(item(1, "a", 99), item(2, "b", 0), item(9, "a", 0)),
                 List.of(item(0, "a", 0)));
-        assertThat(check("repaired")).startsWith("1 ").contains("5 differences");
+        assertThat(check("repaired")).startsWith("1 ").contains("4 differences");
 
         assertThat(check("repaired", "--repair"))
                 .startsWith("0 ")
-                .contains("5 repaired, no difference left");
+                .contains("4 repaired, no difference left");
 
         assertIndexEqualsTable("repaired");
         assertThat(check("repaired", "--repair", "--json")).contains("\"repaired\":0");

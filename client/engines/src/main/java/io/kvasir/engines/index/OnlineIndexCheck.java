@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +75,10 @@ public final class OnlineIndexCheck {
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
     private final AtomicLong read = new AtomicLong();
     private final List<Suspect> suspects = new ArrayList<>();
-    private final List<Difference> differences = new ArrayList<>();
+
+    /// A set, because both scans find an entry whose key is right and whose attributes are wrong.
+    private final Set<Difference> differences = new LinkedHashSet<>();
+
     private long unsettled;
     private long repaired;
     private boolean repairs;
@@ -163,7 +167,7 @@ public final class OnlineIndexCheck {
 
     private synchronized Result finish() {
         settle();
-        return new Result(read(), differences, unsettled, repaired);
+        return new Result(read(), List.copyOf(differences), unsettled, repaired);
     }
 
     private void walk(Scan scan, Consumer<List<Item>> look) {
@@ -249,7 +253,12 @@ public final class OnlineIndexCheck {
                 some -> whenCaughtUp(() -> send(some)));
         List<Mismatch> left = recheck(all);
         Set<Suspect> unresolved = left.stream().map(Mismatch::suspect).collect(Collectors.toSet());
-        repaired += all.stream().filter(each -> !unresolved.contains(each)).count();
+        repaired +=
+                found.stream()
+                        .filter(each -> !unresolved.contains(each.suspect))
+                        .map(each -> Map.entry(each.suspect.key, each.difference))
+                        .distinct()
+                        .count();
         return left;
     }
 
