@@ -219,11 +219,15 @@ class MergeIT {
     /// The merged partition's leftover replica is removed a minute later.
     @Test
     void nodeIsReadyAtOnceWhenItsPartitionWasMergedWhileDown() {
-        startAll(MergeSteps.NONE);
+        MergePoint point = new MergePoint(Step.BEGUN);
+        startAll(point);
         begin();
-        String away = "n3";
-        nodes.stop(away);
+        // A merge begins only while all members respond, so the node stops after that.
         orders.merge();
+        orders.until(point::isReached);
+        String away = nodes.leader(MergeOrders.LEFT).equals("n3") ? "n2" : "n3";
+        nodes.stop(away);
+        point.goOn();
         orders.untilMerged();
         // Otherwise they would still notify it of the merge.
         orders.until(() ->
