@@ -32,6 +32,7 @@ import io.kvasir.proto.v1.RemoveMachineRequest;
 import io.kvasir.proto.v1.ScanRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.tls.MemberTls;
@@ -132,20 +133,27 @@ class LocalReadsIT {
         return eventualReads(machine) - before;
     }
 
+    /// Only a read's first attempt prefers the leader. After its timeout any replica may serve it.
     private static void seesItsOwnWrites(Machine machine) {
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0, checked = 0; checked < 20; i++) {
             String key = machine.running.id() + "-" + i;
             put(machine, key);
-            assertThat(machine.data().getItem(get(key)).hasItem()).isTrue();
+            long start = System.nanoTime();
+            boolean isFound = machine.data().getItem(get(key)).hasItem();
             var query =
                     QueryRequest.newBuilder()
                             .setTable(TABLE)
                             .setKeyConditionExpression("pk = :k")
                             .putExpressionAttributeValues(":k", text(key));
-            assertThat(machine.data().query(query.build()).getItemsList())
-                    .containsExactly(item(key));
+            List<Item> queried = machine.data().query(query.build()).getItemsList();
             var scan = ScanRequest.newBuilder().setTable(TABLE);
-            assertThat(machine.data().scan(scan.build()).getItemsList()).contains(item(key));
+            List<Item> scanned = machine.data().scan(scan.build()).getItemsList();
+            if (System.nanoTime() - start < AttemptTimeouts.DEFAULT.keys().toNanos()) {
+                assertThat(isFound).isTrue();
+                assertThat(queried).containsExactly(item(key));
+                assertThat(scanned).contains(item(key));
+                checked++;
+            }
         }
     }
 

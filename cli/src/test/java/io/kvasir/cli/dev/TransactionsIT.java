@@ -32,6 +32,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.runtime.file.DirectoryLock;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.ByteArrayOutputStream;
@@ -194,6 +195,7 @@ class TransactionsIT {
         }
     }
 
+    /// Only a read's first attempt prefers the leader. After its timeout any replica may serve it.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void defaultReadsSeeWholeAcknowledgedTransactions(boolean direct) {
@@ -202,7 +204,7 @@ class TransactionsIT {
         List<String> tables = IntStream.range(0, 6).mapToObj(i -> "Whole" + i + direct).toList();
         try (KvasirClient client = client(direct)) {
             tables.forEach(table -> client.createTable(table, KeySchema.of("id", KeyType.S)));
-            for (long n = 1; n <= 20; n++) {
+            for (long n = 1, checked = 0; checked < 20; n++) {
                 TransactWrite all = TransactWrite.of();
                 for (String table : tables) {
                     all =
@@ -212,8 +214,9 @@ class TransactionsIT {
                                             keys.getFirst().with("n", AttributeValue.of(n))));
                 }
                 client.transactWrite(all);
+                long start = System.nanoTime();
                 List<Item> found = new ArrayList<>();
-                if (n % 4 == 0) {
+                if (checked % 4 == 0) {
                     BatchGet batch = BatchGet.of(List.of());
                     for (String table : tables) {
                         batch = batch.and(table, keys);
@@ -221,7 +224,7 @@ class TransactionsIT {
                     client.batchGet(batch).items().values().forEach(found::addAll);
                 }
                 for (String table : tables) {
-                    switch ((int) (n % 4)) {
+                    switch ((int) (checked % 4)) {
                         case 1 ->
                                 client.get(GetItem.from(table, keys.getFirst()))
                                         .item()
@@ -238,11 +241,14 @@ class TransactionsIT {
                         default -> {}
                     }
                 }
-                assertThat(found)
-                        .as("read %s of transaction %s", n % 4, n)
-                        .hasSize(tables.size())
-                        .extracting(item -> item.get("n"))
-                        .containsOnly(AttributeValue.of(n));
+                if (System.nanoTime() - start < AttemptTimeouts.DEFAULT.keys().toNanos()) {
+                    assertThat(found)
+                            .as("read %s of transaction %s", checked % 4, n)
+                            .hasSize(tables.size())
+                            .extracting(item -> item.get("n"))
+                            .containsOnly(AttributeValue.of(n));
+                    checked++;
+                }
             }
         }
     }

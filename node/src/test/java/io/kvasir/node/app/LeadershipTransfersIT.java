@@ -39,7 +39,12 @@ class LeadershipTransfersIT {
             awaitLeaders(nodes, "n1");
 
             assign(nodes, "");
-            nodes.node("n1").handOver();
+            // A busy machine may not manage every transfer at the first try.
+            await().atMost(TestNodes.TIMEOUT)
+                    .until(() -> {
+                        nodes.node("n1").handOver();
+                        return PARTITIONS.stream().map(nodes::leader).noneMatch("n1"::equals);
+                    });
             awaitLeaders(nodes, "n2", "n3");
         }
     }

@@ -188,34 +188,8 @@ class VectorSearchIT {
         assertThat(described.attributeDefinitions()).hasSize(3);
         assertThat(described.vectorIndexes().getFirst().searchSchema())
                 .isEqualTo(NEAR.searchSchema());
-        assertThat(near(table, _ -> {}).searchResults().getLast().score()).isEqualTo(5);
-        assertThat(near(table, _ -> {}).searchResults().getLast().item())
-                .containsOnlyKeys("id", "shop", "price");
-        assertThat(whole(table).searchResults().getFirst().item())
-                .containsOnlyKeys("id", "shop", "price", "note");
-        assertThat(
-                        near(
-                                        table,
-                                        search ->
-                                                search.projectionExpression(
-                                                        "id, note, notes.part[0]"))
-                                .searchResults())
-                .map(result -> result.item().keySet())
-                .containsExactly(Set.of("id"), Set.of("id"));
-        assertThat(near(table, search -> search.projectionExpression("note")).searchResults())
-                .map(result -> result.item())
-                .containsExactly(Map.of(), Map.of());
-        var projected =
-                near(
-                        table,
-                        search ->
-                                search.topK(1)
-                                        .projectionExpression("e")
-                                        .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL));
-        assertThat(projected.searchResults())
-                .map(result -> result.item())
-                .containsExactly(Map.of("e", vector("0.1", "0")));
-        assertThat(projected.consumedCapacity().vectorSearchRequestBytes()).isEqualTo(1024);
+        // Each search may reach another replica, which can lag behind the one that was awaited.
+        await().atMost(TIMEOUT).untilAsserted(() -> assertProjections(table));
         awaitIds(
                 () ->
                         near(
@@ -249,6 +223,37 @@ class VectorSearchIT {
                         .key(Map.of("id", AttributeValue.fromS("a")))
                         .updateExpression("REMOVE e"));
         awaitIds(() -> near(table, _ -> {}), "b");
+    }
+
+    private void assertProjections(String table) {
+        assertThat(near(table, _ -> {}).searchResults().getLast().score()).isEqualTo(5);
+        assertThat(near(table, _ -> {}).searchResults().getLast().item())
+                .containsOnlyKeys("id", "shop", "price");
+        assertThat(whole(table).searchResults().getFirst().item())
+                .containsOnlyKeys("id", "shop", "price", "note");
+        assertThat(
+                        near(
+                                        table,
+                                        search ->
+                                                search.projectionExpression(
+                                                        "id, note, notes.part[0]"))
+                                .searchResults())
+                .map(result -> result.item().keySet())
+                .containsExactly(Set.of("id"), Set.of("id"));
+        assertThat(near(table, search -> search.projectionExpression("note")).searchResults())
+                .map(result -> result.item())
+                .containsExactly(Map.of(), Map.of());
+        var projected =
+                near(
+                        table,
+                        search ->
+                                search.topK(1)
+                                        .projectionExpression("e")
+                                        .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL));
+        assertThat(projected.searchResults())
+                .map(result -> result.item())
+                .containsExactly(Map.of("e", vector("0.1", "0")));
+        assertThat(projected.consumedCapacity().vectorSearchRequestBytes()).isEqualTo(1024);
     }
 
     @Test
@@ -531,7 +536,8 @@ class VectorSearchIT {
                                                 "--json"))
                                 .contains(
                                         "{\"matches\":[{\"score\":0.0,\"item\":{\"id\":\"b\"}}],\"scannedCount\":4"));
-        assertThat(run("item", "search", table, "angle", "[1,0]")).contains("4 items of 4 read");
+        assertThat(run("item", "search", table, "angle", "[1,0]", "--strong"))
+                .contains("4 items of 4 read");
         assertThat(run("item", "search", table, "angle", "one")).contains("must be a JSON list");
         assertThat(run("item", "query", table, "a", "--index=angle")).contains("is a vector index");
     }
