@@ -2,10 +2,12 @@ package io.kvasir.router.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvasir.access.policy.Actions;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The validation of a new resource policy beyond its grammar. Stored policies are exempt.
 public final class ResourcePolicyCheck {
@@ -17,15 +19,21 @@ public final class ResourcePolicyCheck {
     private ResourcePolicyCheck() {}
 
     /// As in DynamoDB, a table's policy cannot name stream actions, and no policy `ListStreams`.
+    /// Nor can it name the actions of level 11. They concern no table, and release 0.5.0 would deny
+    /// all requests under such a policy.
     ///
     /// @throws InvalidArgumentException if the policy names one
     public static void requireValidActions(String document, boolean isOfStream) {
+        List<JsonNode> statements = statements(StrictJson.parse(document));
+        Pattern misplaced = isOfStream ? NOT_ON_STREAMS : NOT_ON_TABLES;
         List<String> invalid =
-                statements(StrictJson.parse(document)).stream()
-                        .filter(statement -> statement.has("Action"))
-                        .flatMap(statement ->
-                                StrictJson.texts(statement.path("Action"), "Action").stream())
-                        .filter((isOfStream ? NOT_ON_STREAMS : NOT_ON_TABLES).asMatchPredicate())
+                Stream.concat(
+                                patterns(statements, "Action")
+                                        .filter(
+                                                misplaced
+                                                        .asMatchPredicate()
+                                                        .or(Actions::needsLevel11)),
+                                patterns(statements, "NotAction").filter(Actions::needsLevel11))
                         .map(action -> '"' + action + '"')
                         .distinct()
                         .toList();
@@ -34,6 +42,12 @@ public final class ResourcePolicyCheck {
                     "Invalid policy document: The following action names are invalid: "
                             + String.join(", ", invalid));
         }
+    }
+
+    private static Stream<String> patterns(List<JsonNode> statements, String member) {
+        return statements.stream()
+                .filter(statement -> statement.has(member))
+                .flatMap(statement -> StrictJson.texts(statement.path(member), member).stream());
     }
 
     /// Returns the document without its conditions, for an endpoint that evaluates none.

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyOperationsTest {
     private static final String TABLE = "ResourceArn:'@T'";
@@ -114,6 +115,18 @@ class PolicyOperationsTest {
 
         assertThat(table.asRoot("PutResourcePolicy", "ResourceArn:'" + arn + "',Policy:" + policy))
                 .contains("ValidationException", "action names are invalid", action);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Action", "NotAction"})
+    void noPolicyMayNameAnActionThatRelease050CannotRead(String member) {
+        String policy =
+                table.policy(
+                        "{Effect:'Allow',Principal:'*',%s:'kvasir:ChangeBackupSetup',Resource:'*'}"
+                                .formatted(member));
+
+        assertThat(table.asRoot("PutResourcePolicy", "ResourceArn:'@T',Policy:" + policy))
+                .contains("ValidationException", "action names are invalid", "ChangeBackupSetup");
     }
 
     @Test
