@@ -160,9 +160,11 @@ public final class Survivors {
     }
 
     /// A member that was off while this machine joined rejects its key. Giving that member up would
-    /// let each of the two take over alone.
+    /// let each of the two take over alone. Likewise, if this machine and most peers have missed a
+    /// join, they must not take over without the machine that joined.
     ///
-    /// @throws InvalidArgumentException if a peer runs, but has not given its list
+    /// @throws InvalidArgumentException if a peer runs but has not given its list, or has given one
+    ///   with an unknown member
     public void requireAccepted() {
         List<String> rejecting = alive.stream().filter(id -> !responses.containsKey(id)).toList();
         if (!rejecting.isEmpty()) {
@@ -171,6 +173,19 @@ public final class Survivors {
                             + String.join(", ", rejecting)
                             + ". They may have missed its join. Do not take over there; see docs/DISASTER-RECOVERY.md#if-the-command-stops");
         }
+        List<String> ids = known.list().getMachinesList().stream().map(Machine::getId).toList();
+        responses.forEach((peer, list) -> {
+            List<String> missed =
+                    list.current().stream()
+                            .map(Machine::getId)
+                            .filter(id -> !ids.contains(id))
+                            .toList();
+            if (known.isRelatedTo(list) && list.version() > known.version() && !missed.isEmpty()) {
+                throw new InvalidArgumentException(
+                        "%s knows members whose join this machine has missed: %s; see docs/DISASTER-RECOVERY.md#if-the-command-stops"
+                                .formatted(peer, String.join(", ", missed)));
+            }
+        });
     }
 
     /// @throws InvalidArgumentException if one of these machines has responded, even with a

@@ -146,6 +146,16 @@ class TakeOverPlanTest {
     }
 
     @Test
+    void doesNotLeaveOutAMemberThatOnlyOnePeerKnows() {
+        MemberList.Builder newer = BEFORE.toBuilder().setVersion(BEFORE.getVersion() + 1);
+        newer.addMachinesBuilder().setId("machine-6").setState(State.ACTIVE);
+        respond(BEFORE, 4);
+        respond(newer.build(), 5);
+
+        assertThatThrownBy(() -> planOn(1)).hasMessageContainingAll("machine-5", "machine-6");
+    }
+
+    @Test
     void appointedSurvivorsWithoutVotesAreNoQuorum() {
         respond(BEFORE, 1, 3, 4, 5);
         withoutVote = ids(3, 4);
