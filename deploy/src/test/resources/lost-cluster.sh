@@ -69,6 +69,21 @@ def wait_until(condition):
 $1"
 }
 
+# Copies the objects that the prefix moved/ lacks.
+copy_archive() {
+  with_secret store-secret ip netns exec h20 python3 -c "
+import boto3
+bucket = boto3.resource('s3', endpoint_url='http://10.0.0.20:8333').Bucket('bucket')
+present = {each.key for each in bucket.objects.filter(Prefix='moved/')}
+for each in bucket.objects.filter(Prefix='kvasir/'):
+    key = each.key.replace('kvasir/', 'moved/', 1)
+    try:
+        if key not in present:
+            bucket.put_object(Key=key, Body=each.get()['Body'].read())
+    except bucket.meta.client.exceptions.NoSuchKey:
+        pass"
+}
+
 step "start the store and two machines"
 mkdir s3
 echo '{"identities": [{"name": "backups", "actions": ["Admin"],
@@ -96,7 +111,7 @@ rejected 'router machine-2' with_secret store-secret on 1 backup setup "$locatio
 ip -n h2 route del unreachable 10.0.0.20
 [ -z "$(find . -maxdepth 1 -name 'kvasir-recovery*')" ]
 
-step "set up backups, and rotate the key without the first file"
+step "set up backups, rotate the key without the first file, and move the archive"
 with_secret store-secret on 1 backup setup "$location"
 [ "$(stat -c %a kvasir-recovery.txt)" = 600 ]
 sdk "
@@ -112,6 +127,10 @@ for item in items[:50]:
 wait_until(lambda: all('LatestRestorableDateTime' in recovery(table) for table in ['Before', 'Load']))"
 mv kvasir-recovery.txt outdated.txt
 with_secret store-secret on 2 backup setup --rotate-key
+cp kvasir-recovery.txt moved.txt
+copy_archive
+with_secret store-secret on 2 backup setup "${location/kvasir/moved}"
+copy_archive
 sdk "
 for item in items[50:]:
     db.put_item(TableName='Load', Item=item)
@@ -132,7 +151,9 @@ wait "${pids[1]}" "${pids[2]}" 2>/dev/null || true
 rm -r m1 m2
 rejected 'file not found' on 3 backup rebuild missing.txt
 rejected 'not a valid recovery file' on 3 backup rebuild shop.key
+sed -i 's,bucket/kvasir,bucket/moved,' outdated.txt
 rejected 'outdated' on 3 backup rebuild outdated.txt
+rejected 'has moved its archive' on 3 backup rebuild moved.txt
 sed 's/^cluster = .*/cluster = 0123456789abcdef/' kvasir-recovery.txt >other.txt
 rejected 'holds no backups of cluster' on 3 backup rebuild other.txt
 sed 's/store-secret/revoked/' kvasir-recovery.txt >revoked.txt

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands that take the recovery file of cluster 1, against a scripted router of cluster 2.
@@ -131,6 +132,80 @@ class BackupSetupCommandTest {
 
         describe("rebuild{source_cluster:1 stage:COMPLETE lacks_data:true}");
         assertThat(run("backup rebuild")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stage:STARTED, backup rebuild --common, without --common",
+        "stage:COMPLETE, backup rebuild --common, without --common",
+        "stage:COMPLETE, backup rebuild --copy, without --copy",
+        "stage:COMPLETE is_copy:true, backup rebuild, with --copy",
+        "stage:CONFIGURED at_common:true, backup rebuild, with --common"
+    })
+    void aRepeatedRebuildCannotChangeItsOptions(String rebuild, String command, String begun)
+            throws IOException {
+        archive("Orders");
+        restores("Orders");
+        describe("rebuild{source_cluster:1 %s}".formatted(rebuild));
+
+        assertThat(run(command)).as("%s", output).isEqualTo(2);
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains(begun, "new cluster");
+        assertThat(calls).containsOnly("DescribeBackupSetup");
+    }
+
+    @Test
+    void aRebuildRecordsItsOptions() throws IOException {
+        archive();
+        describe("rebuild{source_cluster:1}");
+        responses.put("DescribeBackupSetup", "cluster:2");
+
+        assertThat(run("backup rebuild --common --copy")).as("%s", output).isZero();
+
+        assertThat(changes.getFirst())
+                .contains("at_common: true", "is_copy: true")
+                .doesNotContain("lacks_data");
+    }
+
+    @Test
+    void aRebuildFromAnUnfinishedRebuildNamesItsSourceAndIsALoss() throws IOException {
+        access =
+                access.toBuilder()
+                        .setRebuild(BackupSetup.Rebuild.newBuilder().setSourceCluster(7))
+                        .build();
+        archive();
+        describe("rebuild{source_cluster:1 lacks_data:true}");
+        responses.put("DescribeBackupSetup", "cluster:2");
+
+        assertThat(run("backup rebuild")).as("%s", output).isEqualTo(1);
+
+        assertThat(changes.getFirst()).contains("lacks_data: true");
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("--cluster " + new ClusterId(7));
+    }
+
+    @Test
+    void movingTheArchiveOutdatesEarlierFiles() throws IOException {
+        describe("rebuild{source_cluster:1}");
+        responses.compute(
+                "DescribeBackupSetup", (_, status) -> status.replace("/archive/'", "/old/'"));
+
+        assertThat(run("backup setup " + access.getLocation() + " --recovery-file")).isZero();
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("replace every copy");
+    }
+
+    @Test
+    void aSuccessorThatLostItsSetupLearnsHowToUseItsFile() {
+        describe("");
+        responses.put("DescribeBackupSetup", "cluster:2");
+        assertThat(run("backup setup --recovery-file")).isEqualTo(2);
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("--key-file " + file);
+
+        String advised =
+                "backup setup %s --recovery-file %s --key-file"
+                        .formatted(access.getLocation(), directory.resolve("new"));
+        assertThat(run(advised)).isZero();
     }
 
     @Test

@@ -47,7 +47,8 @@ import picocli.CommandLine.Parameters;
 /// The `backup rebuild` command, which restores a lost cluster into a new one (decision 58).
 ///
 /// It first only reads, so a wrong file changes nothing. Its first change gives the new cluster the
-/// archive, and records the source and a stage, from which a repeated command continues:
+/// archive, and records the source, the options and a stage, from which a repeated command
+/// continues:
 ///
 /// - `STARTED`: restore the tables, and record which have failed. From then on a repeat changes
 ///   only those, because clients may have changed or deleted the others.
@@ -122,7 +123,7 @@ public final class RebuildCommand implements Callable<Integer> {
             ArchivedCluster source = source(objects, recovery, status);
             int exitStatus = rebuild(client, source, status, access.build());
             screen.out().print(CLIENTS);
-            if (status.hasSetup() ? status.getSetup().getRebuild().getIsCopy() : isCopy) {
+            if (isCopy) {
                 screen.out().println("The recovery file still stands for the original cluster.");
                 return exitStatus;
             }
@@ -170,8 +171,19 @@ public final class RebuildCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "this cluster is a rebuild of cluster " + begun + "; use a new one");
         }
+        requireSame("--copy", status.getSetup().getRebuild().getIsCopy(), isCopy, begun);
+        requireSame("--common", status.getSetup().getRebuild().getAtCommon(), atCommon, begun);
         return ArchivedCluster.open(
                 objects, isOwnFile ? withEarlierKeys(objects, recovery) : recovery, begun);
+    }
+
+    /// A repeat keeps the tables that are restored, so another option would only seem to apply.
+    private static void requireSame(String option, boolean was, boolean is, ClusterId source) {
+        if (was != is) {
+            throw new InvalidArgumentException(
+                    "this cluster's rebuild began %s %s; repeat it that way, or rebuild into a new cluster with --cluster %s"
+                            .formatted(was ? "with" : "without", option, source));
+        }
     }
 
     /// A `backup setup` during the rebuild writes a file for the new cluster, which may lack the
@@ -191,7 +203,7 @@ public final class RebuildCommand implements Callable<Integer> {
             BackupSetup access)
             throws IOException, InterruptedException {
         if (before.getSetup().getRebuild().getStage() == Rebuild.Stage.COMPLETE) {
-            return repeated(source, before.getSetup().getRebuild());
+            return repeated(before.getSetup().getRebuild());
         }
         if (before.hasSetup()) {
             requireCurrent(before, access);
@@ -206,6 +218,11 @@ public final class RebuildCommand implements Callable<Integer> {
                 ConfigCopies.newest(source.store(), source.id().value())
                         .orElse(ClusterConfig.getDefaultInstance());
         screen.out().println("Rebuilding cluster " + source + ".");
+        source.unfinishedFrom()
+                .ifPresent(from ->
+                        screen.warn(
+                                "that cluster may lack tables and users; unless clients have written to it, rebuild into a new cluster with --cluster "
+                                        + from));
         BackupSetupStatus status = before.hasSetup() ? before : start(client, source, access);
         Rebuild rebuild = status.getSetup().getRebuild();
         RebuiltTables.Outcome tables =
@@ -217,7 +234,7 @@ public final class RebuildCommand implements Callable<Integer> {
         }
         if (rebuild.getStage() != Rebuild.Stage.CONFIGURED) {
             status = advance(client.admin(), status, access, Rebuild.Stage.TABLES_TRIED, tables);
-            restoreSettings(client.admin(), config, rebuild.getIsCopy());
+            restoreSettings(client.admin(), config);
             restoreNames(client.admin(), source.archived().getSharedNamesList());
             restoreUsers(client.admin(), config);
         }
@@ -267,12 +284,12 @@ public final class RebuildCommand implements Callable<Integer> {
         return admin.changeBackupSetup(withAccess(next, access));
     }
 
-    private int repeated(ArchivedCluster source, Rebuild rebuild) {
+    private int repeated(Rebuild rebuild) {
         screen.out()
-                .println(
-                        "This cluster was already rebuilt from cluster "
-                                + source
-                                + "; nothing was changed.");
+                .printf(
+                        "This cluster was already rebuilt from cluster %s as of %s; nothing was changed.%n",
+                        new ClusterId(rebuild.getSourceCluster()),
+                        Instant.ofEpochMilli(rebuild.getSourceWrittenAtMs()));
         return report(new RebuiltTables.Outcome(List.of(), rebuild.getLacksData()));
     }
 
@@ -314,7 +331,9 @@ public final class RebuildCommand implements Callable<Integer> {
                         Rebuild.newBuilder()
                                 .setSourceCluster(source.id().value())
                                 .setSourceWrittenAtMs(source.archived().getWrittenAtMs())
-                                .setIsCopy(isCopy));
+                                .setIsCopy(isCopy)
+                                .setAtCommon(atCommon)
+                                .setLacksData(source.unfinishedFrom().isPresent()));
         BackupSetupStatus status = client.admin().changeBackupSetup(withAccess(setup, access));
         Rollout.print(screen, status.getRoutersList());
         return status;
@@ -338,9 +357,9 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     /// A value may not fit the new machines, as when it names a file, so each is set on its own.
-    private void restoreSettings(ClusterAdmin admin, ClusterConfig config, boolean isForCopy) {
+    private void restoreSettings(ClusterAdmin admin, ClusterConfig config) {
         Map<String, String> settings = new TreeMap<>(config.getSettings().getValuesMap());
-        if (isForCopy) {
+        if (isCopy) {
             settings.remove(ClusterSetting.BACKUP_SCHEDULE.key());
         }
         settings.forEach((key, value) -> {

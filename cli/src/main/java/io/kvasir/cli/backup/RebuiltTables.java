@@ -135,7 +135,7 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                         atCommon);
         if (!plan.isConsistent()) {
             screen.warn(
-                    "the tables are restored to different times, so a transaction across them may be incomplete; --common selects one moment");
+                    "the tables are restored to different times, so a transaction across them may be incomplete; a rebuild into a new cluster with --common selects one moment");
         }
         return plan;
     }

@@ -159,9 +159,14 @@ public final class SetupCommand implements Callable<Integer> {
             if (Files.exists(each)) {
                 RecoveryFile read = RecoveryFile.read(each);
                 if (read.cluster().value() != status.getCluster() && !succeeds(status, read)) {
+                    String ifLost =
+                            status.hasSetup()
+                                    ? ""
+                                    : ". If this cluster was rebuilt from it and has lost its setup, run `kvasir backup setup LOCATION --key-file %s --recovery-file NEW-FILE`"
+                                            .formatted(each);
                     throw new InvalidArgumentException(
-                            "%s is the recovery file of another cluster, %s; restore that with `kvasir backup rebuild`, or pass another --recovery-file"
-                                    .formatted(each, read.cluster()));
+                            "%s is the recovery file of another cluster, %s; restore that with `kvasir backup rebuild`, or pass another --recovery-file%s"
+                                    .formatted(each, read.cluster(), ifLost));
                 }
                 found.add(read.access());
             }
@@ -271,7 +276,9 @@ public final class SetupCommand implements Callable<Integer> {
         screen.out().println("The recovery file is " + file.toAbsolutePath() + ".");
         screen.warn(
                 "move the recovery file to a safe place away from the cluster: nothing can be restored without it, and it equals an administrator's access");
-        if (before.hasSetup() && !before.getKeyIds(0).equals(after.getKeyIds(0))) {
+        if (before.hasSetup()
+                && !(before.getKeyIds(0).equals(after.getKeyIds(0))
+                        && before.getSetup().getLocation().equals(setup.getLocation()))) {
             screen.warn("earlier recovery files are outdated; replace every copy");
         }
     }

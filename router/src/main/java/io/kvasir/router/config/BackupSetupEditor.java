@@ -123,8 +123,21 @@ public record BackupSetupEditor(
             } finally {
                 quietly(() -> within(caller, () -> removeProbe(marks, next)));
             }
-            return activate(proposal, marks, caller);
+            BackupSetupStatus status = activate(proposal, marks, caller);
+            if (before.hasActive() && !isInPlace) {
+                quietly(() -> within(caller, () -> markMoved(before.getActive())));
+            }
+            return status;
         }
+    }
+
+    /// Keeps an earlier recovery file from rebuilding the old data unnoticed. This may fail,
+    /// because a broken store is a reason to move.
+    private boolean markMoved(BackupSetup old) {
+        try (Archives opened = archive.open(old)) {
+            archive.marks(opened, old).markMoved(old.getRevision());
+        }
+        return true;
     }
 
     private static BackupSetup validated(BackupSetup wanted, BackupSetup active) {
@@ -381,7 +394,7 @@ public record BackupSetupEditor(
         try {
             cleanup.run();
         } catch (RuntimeException e) {
-            LOG.info("Cannot clean up after a test of the archive: {}", e.getMessage());
+            LOG.info("Cannot clean up after a change of the backup setup: {}", e.getMessage());
         }
     }
 }

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 ///   the highest number is the *required* key. A router that lacks it must not write, and one that
 ///   has it may claim another.
 /// - `successor-CLUSTER` names a cluster that was rebuilt from this one.
+/// - `moved-REVISION` says that the cluster left this location when its setup had that revision. It
+///   has no effect in a copy to which the cluster has written a later setup.
 ///
 /// Stores have no conditional writes, so two routers can claim one number for different keys. Each
 /// lists the marks again after its claim, and withdraws it if it sees the other. At least one of
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 public record ArchiveMarks(BackupStore archive, long cluster) {
     private static final String IDENTITY = "id-";
     private static final String SUCCESSOR = "successor-";
+    private static final String MOVED = "moved-";
     private static final String SETUP = "setup";
     private static final String CLAIM_FORM = "key-[0-9]{6}-[0-9a-f]{16}";
     private static final int NUMBER_START = "key-".length();
@@ -151,6 +154,17 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
                             + SUCCESSOR
                             + BackupStore.hex(cluster));
         }
+    }
+
+    public void markMoved(String revision) {
+        archive.mark(directory() + MOVED + revision);
+    }
+
+    /// Returns the name of the mark, if the cluster has left this location with that setup.
+    public Optional<String> moved(Listing marks, String revision) {
+        return Optional.of(MOVED + revision)
+                .filter(marks.names()::contains)
+                .map(directory()::concat);
     }
 
     public ArchivedSetup readSetup() {

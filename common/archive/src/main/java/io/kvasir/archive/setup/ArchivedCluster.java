@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -36,6 +37,12 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
                                     .formatted(id, key, String.join(", ", store.keyIds())));
                 });
         ArchivedSetup archived = marks.readSetup();
+        marks.moved(listing, archived.getSetup().getRevision())
+                .ifPresent(mark -> {
+                    throw new InvalidArgumentException(
+                            "the recovery file is outdated: cluster %s has moved its archive away from %s; use the file of the last `kvasir backup setup`, or delete the object %s to accept the old data"
+                                    .formatted(id, objects, mark));
+                });
         return new ArchivedCluster(
                 id, archived, store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())));
     }
@@ -103,9 +110,24 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
                 != archived.getWrittenAtMs();
     }
 
+    /// The cluster from which this one was being rebuilt, if that was not finished. This one may
+    /// then lack some of that one's tables, and its users.
+    public Optional<ClusterId> unfinishedFrom() {
+        Rebuild rebuild = archived.getSetup().getRebuild();
+        return archived.getSetup().hasRebuild() && rebuild.getStage() != Rebuild.Stage.COMPLETE
+                ? Optional.of(new ClusterId(rebuild.getSourceCluster()))
+                : Optional.empty();
+    }
+
     /// Omits the secrets.
     @Override
     public String toString() {
-        return id + " (last seen " + Instant.ofEpochMilli(archived.getWrittenAtMs()) + ")";
+        return "%s (last seen %s%s)"
+                .formatted(
+                        id,
+                        Instant.ofEpochMilli(archived.getWrittenAtMs()),
+                        unfinishedFrom()
+                                .map(from -> ", an unfinished rebuild of " + from)
+                                .orElse(""));
     }
 }

@@ -107,11 +107,27 @@ class ArchivedClusterTest {
     void doesNotGuessAfterAnUnfinishedRebuildOrIfTheOldClusterRanAgain() {
         write(1, 10, null, KEY);
         write(2, 20, OF_FIRST.toBuilder().setStage(Rebuild.Stage.CONFIGURED).build(), KEY);
-        assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("--cluster");
+        assertThatThrownBy(() -> latest(KEY))
+                .hasMessageContainingAll("--cluster", "an unfinished rebuild of");
 
         write(2, 20, OF_FIRST, KEY);
         write(1, 11, null, KEY);
         assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("--cluster");
+    }
+
+    @Test
+    void rejectsALocationThatTheClusterHasLeftButNotACopyThatItUses() {
+        var marks = new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(KEY))), 1);
+        ArchivedSetup.Builder archived = ArchivedSetup.newBuilder();
+        archived.getSetupBuilder().addKeys(KEY).setRevision("old");
+        marks.writeSetup(archived.build());
+        marks.markMoved("old");
+        assertThatThrownBy(() -> latest(KEY))
+                .hasMessageContainingAll("has moved", "maps/0000000000000001/moved-old");
+
+        archived.getSetupBuilder().setRevision("new");
+        marks.writeSetup(archived.build());
+        assertThat(latest(KEY).id().value()).isOne();
     }
 
     @Test
