@@ -147,11 +147,34 @@ class BackupSetupCommandTest {
         archive("Orders");
         restores("Orders");
         describe("rebuild{source_cluster:1 %s}".formatted(rebuild));
+        responses.put("ListTables", "tables:'Orders'");
 
         assertThat(run(command)).as("%s", output).isEqualTo(2);
 
         assertThat(output.toString(StandardCharsets.UTF_8)).contains(begun, "new cluster");
-        assertThat(calls).containsOnly("DescribeBackupSetup");
+        assertThat(calls).isSubsetOf("DescribeBackupSetup", "ListTables");
+    }
+
+    @Test
+    void aRebuildThatHasRestoredNothingCanDropCommon() throws IOException {
+        archive("Orders");
+        restores("Orders");
+        describe("rebuild{source_cluster:1 at_common:true}");
+
+        assertThat(run("backup rebuild")).as("%s", output).isZero();
+
+        assertThat(changes.getFirst()).contains("source_cluster").doesNotContain("at_common");
+    }
+
+    @Test
+    void aRebuildOfAChosenClusterSaysHowToUpdateTheFile() throws IOException {
+        archive();
+        describe("rebuild{source_cluster:1}");
+
+        assertThat(run("backup rebuild --cluster " + new ClusterId(1))).isZero();
+
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("backup setup --recovery-file " + file);
     }
 
     @Test
@@ -184,11 +207,17 @@ class BackupSetupCommandTest {
                 .contains("--cluster " + new ClusterId(7));
     }
 
-    @Test
-    void movingTheArchiveOutdatesEarlierFiles() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void movingTheArchiveOutdatesEarlierFiles(boolean isRepeat) throws IOException {
         describe("rebuild{source_cluster:1}");
-        responses.compute(
-                "DescribeBackupSetup", (_, status) -> status.replace("/archive/'", "/old/'"));
+        if (isRepeat) {
+            new RecoveryFile(new ClusterId(2), access.toBuilder().setLocation("file:/old").build())
+                    .write(file);
+        } else {
+            responses.compute(
+                    "DescribeBackupSetup", (_, status) -> status.replace("/archive/'", "/old/'"));
+        }
 
         assertThat(run("backup setup " + access.getLocation() + " --recovery-file")).isZero();
 

@@ -130,6 +130,11 @@ public final class RebuildCommand implements Callable<Integer> {
             screen.out()
                     .println(
                             "The recovery file stays valid. If the old disks are not erased, run: kvasir backup setup --rotate-key --new-credentials");
+            if (cluster != null) {
+                screen.warn(
+                        "the recovery file may fit several clusters; to make it name this one, run `kvasir backup setup --recovery-file %s`, and replace every copy"
+                                .formatted(file));
+            }
             if (!access.build()
                     .getSecretAccessKey()
                     .equals(recovery.access().getSecretAccessKey())) {
@@ -171,19 +176,23 @@ public final class RebuildCommand implements Callable<Integer> {
             throw new InvalidArgumentException(
                     "this cluster is a rebuild of cluster " + begun + "; use a new one");
         }
-        requireSame("--copy", status.getSetup().getRebuild().getIsCopy(), isCopy, begun);
-        requireSame("--common", status.getSetup().getRebuild().getAtCommon(), atCommon, begun);
+        if (status.getSetup().getRebuild().getIsCopy() != isCopy) {
+            throw changed("--copy", isCopy, begun);
+        }
         return ArchivedCluster.open(
                 objects, isOwnFile ? withEarlierKeys(objects, recovery) : recovery, begun);
     }
 
     /// A repeat keeps the tables that are restored, so another option would only seem to apply.
-    private static void requireSame(String option, boolean was, boolean is, ClusterId source) {
-        if (was != is) {
-            throw new InvalidArgumentException(
-                    "this cluster's rebuild began %s %s; repeat it that way, or rebuild into a new cluster with --cluster %s"
-                            .formatted(was ? "with" : "without", option, source));
-        }
+    private static InvalidArgumentException changed(
+            String option, boolean isGiven, ClusterId source) {
+        return new InvalidArgumentException(
+                "this cluster's rebuild began %s %s; repeat it that way, or rebuild into a new cluster with --cluster %s"
+                        .formatted(isGiven ? "without" : "with", option, source));
+    }
+
+    private static boolean hasTables(KvasirClient client) {
+        return !client.listTables().stream().allMatch(SystemTableNames::contains);
     }
 
     /// A `backup setup` during the rebuild writes a file for the new cluster, which may lack the
@@ -202,8 +211,14 @@ public final class RebuildCommand implements Callable<Integer> {
             BackupSetupStatus before,
             BackupSetup access)
             throws IOException, InterruptedException {
-        if (before.getSetup().getRebuild().getStage() == Rebuild.Stage.COMPLETE) {
-            return repeated(before.getSetup().getRebuild());
+        Rebuild begun = before.getSetup().getRebuild();
+        // A first attempt with --common restores nothing if the tables have no moment in common.
+        boolean changesMoment = before.hasSetup() && begun.getAtCommon() != atCommon;
+        if (changesMoment && (begun.getStage() != Rebuild.Stage.STARTED || hasTables(client))) {
+            throw changed("--common", atCommon, source.id());
+        }
+        if (begun.getStage() == Rebuild.Stage.COMPLETE) {
+            return repeated(begun);
         }
         if (before.hasSetup()) {
             requireCurrent(before, access);
@@ -224,7 +239,10 @@ public final class RebuildCommand implements Callable<Integer> {
                                 "that cluster may lack tables and users; unless clients have written to it, rebuild into a new cluster with --cluster "
                                         + from));
         BackupSetupStatus status = before.hasSetup() ? before : start(client, source, access);
-        Rebuild rebuild = status.getSetup().getRebuild();
+        if (changesMoment) {
+            var none = new RebuiltTables.Outcome(List.of(), begun.getLacksData());
+            status = advance(client.admin(), status, access, Rebuild.Stage.STARTED, none);
+        }
         RebuiltTables.Outcome tables =
                 new RebuiltTables(screen, client, status.getSetup(), map).restore(atCommon);
         if (tables.unfinished().size() > UNFINISHED_TABLES_MAX) {
@@ -232,7 +250,7 @@ public final class RebuildCommand implements Callable<Integer> {
                     "%d tables are not restored, so the users and settings are not either; repeat the command"
                             .formatted(tables.unfinished().size()));
         }
-        if (rebuild.getStage() != Rebuild.Stage.CONFIGURED) {
+        if (status.getSetup().getRebuild().getStage() != Rebuild.Stage.CONFIGURED) {
             status = advance(client.admin(), status, access, Rebuild.Stage.TABLES_TRIED, tables);
             restoreSettings(client.admin(), config);
             restoreNames(client.admin(), source.archived().getSharedNamesList());
@@ -268,7 +286,7 @@ public final class RebuildCommand implements Callable<Integer> {
                         .formatted(change, alternative));
     }
 
-    private static BackupSetupStatus advance(
+    private BackupSetupStatus advance(
             ClusterAdmin admin,
             BackupSetupStatus status,
             BackupSetup access,
@@ -277,6 +295,7 @@ public final class RebuildCommand implements Callable<Integer> {
         BackupSetup.Builder next = status.getSetup().toBuilder();
         next.getRebuildBuilder()
                 .setStage(stage)
+                .setAtCommon(atCommon)
                 .setLacksData(tables.lacksData())
                 .clearUnfinishedTables()
                 .addAllUnfinishedTables(tables.unfinished());
@@ -317,7 +336,7 @@ public final class RebuildCommand implements Callable<Integer> {
 
     private BackupSetupStatus start(KvasirClient client, ArchivedCluster source, BackupSetup access)
             throws IOException, InterruptedException {
-        if (!client.listTables().stream().allMatch(SystemTableNames::contains)) {
+        if (hasTables(client)) {
             throw new InvalidArgumentException(
                     "this cluster has tables; rebuild into a new cluster, because its users would be replaced");
         }

@@ -5,6 +5,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableDescription;
+import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.table.ResourcePolicyChange;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
@@ -135,7 +136,9 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                         atCommon);
         if (!plan.isConsistent()) {
             screen.warn(
-                    "the tables are restored to different times, so a transaction across them may be incomplete; a rebuild into a new cluster with --common selects one moment");
+                    "the tables are restored to different times, so a transaction across them may be incomplete; to get one moment instead, rebuild into a new cluster with --common --cluster "
+                            + new ClusterId(setup.getRebuild().getSourceCluster())
+                            + " before clients write here");
         }
         return plan;
     }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,7 +123,8 @@ public final class SetupCommand implements Callable<Integer> {
         Path pending = Path.of(file + ".new");
         try (KvasirClient client = connection.open(TIMEOUT)) {
             BackupSetupStatus before = client.admin().backupSetup();
-            BackupSetup setup = wanted(before, read(before, pending, file));
+            List<BackupSetup> files = read(before, pending, file);
+            BackupSetup setup = wanted(before, files);
             Archive.of(setup).store().close();
             RecoveryFile written = new RecoveryFile(new ClusterId(before.getCluster()), setup);
             boolean wasPending = Files.exists(pending);
@@ -143,7 +145,7 @@ public final class SetupCommand implements Callable<Integer> {
             }
             written.write(file);
             Files.deleteIfExists(pending);
-            print(before, after);
+            print(before, after, files);
             if (!after.getSetup().getSkipsSchedule()) {
                 schedule(client);
             }
@@ -259,7 +261,7 @@ public final class SetupCommand implements Callable<Integer> {
         return keys;
     }
 
-    private void print(BackupSetupStatus before, BackupSetupStatus after) {
+    private void print(BackupSetupStatus before, BackupSetupStatus after, List<BackupSetup> files) {
         Rollout.print(screen, after.getRoutersList());
         BackupSetup setup = after.getSetup();
         screen.out()
@@ -276,9 +278,13 @@ public final class SetupCommand implements Callable<Integer> {
         screen.out().println("The recovery file is " + file.toAbsolutePath() + ".");
         screen.warn(
                 "move the recovery file to a safe place away from the cluster: nothing can be restored without it, and it equals an administrator's access");
-        if (before.hasSetup()
-                && !(before.getKeyIds(0).equals(after.getKeyIds(0))
-                        && before.getSetup().getLocation().equals(setup.getLocation()))) {
+        // After an attempt with an unknown outcome, only the file has the earlier location.
+        boolean isMoved =
+                Stream.concat(
+                                files.stream(),
+                                Stream.of(before.getSetup()).filter(_ -> before.hasSetup()))
+                        .anyMatch(each -> !each.getLocation().equals(setup.getLocation()));
+        if (isMoved || (before.hasSetup() && !before.getKeyIds(0).equals(after.getKeyIds(0)))) {
             screen.warn("earlier recovery files are outdated; replace every copy");
         }
     }

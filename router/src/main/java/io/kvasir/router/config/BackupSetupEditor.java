@@ -123,11 +123,7 @@ public record BackupSetupEditor(
             } finally {
                 quietly(() -> within(caller, () -> removeProbe(marks, next)));
             }
-            BackupSetupStatus status = activate(proposal, marks, caller);
-            if (before.hasActive() && !isInPlace) {
-                quietly(() -> within(caller, () -> markMoved(before.getActive())));
-            }
-            return status;
+            return activate(proposal, marks, caller);
         }
     }
 
@@ -332,6 +328,11 @@ public record BackupSetupEditor(
                 HeldBackupSetup.newBuilder().setActive(proposal.getProposed()).build();
         try {
             List<ServerProgress> routers = replace(proposal, after);
+            BackupSetup old = proposal.getActive();
+            if (proposal.hasActive()
+                    && !old.getLocation().equals(after.getActive().getLocation())) {
+                quietly(() -> within(caller, () -> markMoved(old)));
+            }
             Deadline end = share(caller.deadline(), 2);
             while (!within(caller, () -> isArchived(marks, after.getActive()))) {
                 if (end.isExpired()) {

@@ -119,13 +119,20 @@ class ArchivedClusterTest {
     void rejectsALocationThatTheClusterHasLeftButNotACopyThatItUses() {
         var marks = new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(KEY))), 1);
         ArchivedSetup.Builder archived = ArchivedSetup.newBuilder();
-        archived.getSetupBuilder().addKeys(KEY).setRevision("old");
+        archived.getSetupBuilder()
+                .addKeys(KEY)
+                .setRevision("old")
+                .setLocation(file(KEY).access().getLocation());
         marks.writeSetup(archived.build());
         marks.markMoved("old");
         assertThatThrownBy(() -> latest(KEY))
                 .hasMessageContainingAll("has moved", "maps/0000000000000001/moved-old");
 
         archived.getSetupBuilder().setRevision("new");
+        marks.writeSetup(archived.build());
+        assertThat(latest(KEY).id().value()).isOne();
+
+        archived.getSetupBuilder().setRevision("old").setLocation("file:/old");
         marks.writeSetup(archived.build());
         assertThat(latest(KEY).id().value()).isOne();
     }
