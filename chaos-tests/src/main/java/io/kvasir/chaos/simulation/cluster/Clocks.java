@@ -36,6 +36,11 @@ public class Clocks {
         behindMsMax = Math.max(behindMsMax, -aheadMs);
     }
 
+    /// The most that any node's time has been ahead.
+    public final long aheadMsMax() {
+        return aheadMsMax;
+    }
+
     /// The most that any node's time has been behind.
     public final long behindMsMax() {
         return behindMsMax;

@@ -212,10 +212,11 @@ public abstract class TransactionScenario extends ClusterScenario {
                 .count();
     }
 
-    /// The number of tokens that the sweeps leave after their retention.
+    /// The number of tokens that the sweeps leave after their retention. A clock that was ahead has
+    /// dated some of them later by as much.
     long expiredTokens() {
         simulation.runFor(QUIET);
-        clocks.skip(TOKENS_EXPIRED);
+        clocks.skip(TOKENS_EXPIRED.plusMillis(clocks.aheadMsMax()));
         simulation.runFor(QUIET);
         return tokens().count();
     }

@@ -46,6 +46,24 @@ class FeatureSimulationIT {
     }
 
     @Test
+    void tokensThatAFastClockHasDatedMayStayThatMuchLonger() {
+        Mix mix =
+                new Mix(
+                        List.of(EnumSet.of(Feature.TRANSACTIONS)),
+                        EnumSet.of(SimulatedFault.WRONG_CLUSTER_TIME));
+        FeatureRun run =
+                new FeatureRun(new Seed(1), mix) {
+                    @Override
+                    protected void afterFault(int step) {
+                        nodes.names.forEach(node -> clocks.skew(node, 130_000));
+                        super.afterFault(step);
+                    }
+                };
+
+        assertThat(run.run().failures()).isEmpty();
+    }
+
+    @Test
     void sameSeedGivesSameRunWithAllFeaturesAndFaults() {
         Mix all =
                 new Mix(List.of(EnumSet.allOf(Feature.class)), EnumSet.allOf(SimulatedFault.class));
