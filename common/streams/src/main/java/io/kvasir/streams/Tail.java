@@ -29,6 +29,9 @@ final class Tail {
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
+    /// About the heap that a change's objects take. For a small item, that is most of its cost.
+    private static final int CHANGE_OVERHEAD_BYTES = 256;
+
     private final ReadChanges first;
     private final BiFunction<ReadChanges, Deadline, CompletableFuture<ChangePage>> nodes;
     private final IntSupplier bytesMax;
@@ -221,7 +224,7 @@ final class Tail {
         synchronized (this) {
             for (Change change : page.changes()) {
                 changes.addLast(change);
-                bytes += change.sizeBytes();
+                bytes += change.sizeBytes() + CHANGE_OVERHEAD_BYTES;
             }
             end = page.next().orElse(null);
             for (Waiting reader : waiting) {
@@ -233,7 +236,7 @@ final class Tail {
             // Evict last, because the waiting readers have not had these changes.
             while (bytes > bytesMax.getAsInt() && !changes.isEmpty()) {
                 Change oldest = changes.removeFirst();
-                bytes -= oldest.sizeBytes();
+                bytes -= oldest.sizeBytes() + CHANGE_OVERHEAD_BYTES;
                 begin = oldest.position();
             }
         }
