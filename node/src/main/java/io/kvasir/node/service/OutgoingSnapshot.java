@@ -1,5 +1,6 @@
 package io.kvasir.node.service;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import java.util.ArrayDeque;
@@ -67,15 +68,27 @@ final class OutgoingSnapshot {
 
     private boolean sendKept() throws InterruptedException {
         while (sent < made) {
-            if (isReady()) {
-                receiver.onNext(
-                        kept.stream().skip(kept.size() - (made - sent)).findFirst().orElseThrow());
+            if (isReady() && sendNext()) {
                 sent++;
             } else if (id == 0 || !isBack()) {
                 return false;
             }
         }
         return true;
+    }
+
+    /// @return false if the connection has broken since it was found ready
+    private boolean sendNext() {
+        try {
+            receiver.onNext(
+                    kept.stream().skip(kept.size() - (made - sent)).findFirst().orElseThrow());
+            return true;
+        } catch (StatusRuntimeException e) {
+            if (!receiver.isCancelled()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /// @return false if the receiver is gone or stalled

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -177,6 +178,74 @@ class OutgoingSnapshotTest {
         List<Long> taken = pull(TimeUnit.MINUTES.toNanos(1));
         assertThat(taken).hasSize(CHUNKS).isSorted().doesNotHaveDuplicates();
         assertThat(copies).hasValue(1);
+    }
+
+    /// A call that is always ready, and that may be canceled just before its first chunk.
+    private static final class Receiver extends ServerCallStreamObserver<ReplicaChunk> {
+        final CompletableFuture<ReplicaChunk> offered = new CompletableFuture<>();
+        private final boolean breaks;
+
+        Receiver(boolean breaks) {
+            this.breaks = breaks;
+        }
+
+        @Override
+        public void onNext(ReplicaChunk chunk) {
+            offered.complete(chunk);
+            if (breaks) {
+                throw Status.CANCELLED.asRuntimeException();
+            }
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return breaks && offered.isDone();
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public void setOnCancelHandler(Runnable handler) {}
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {}
+
+        @Override
+        public void setCompression(String compression) {}
+
+        @Override
+        public void setMessageCompression(boolean enable) {}
+
+        @Override
+        public void disableAutoInboundFlowControl() {}
+
+        @Override
+        public void request(int count) {}
+    }
+
+    @Test
+    void resumesIfTheConnectionBreaksJustBeforeAChunk() {
+        Receiver broken = new Receiver(/* breaks= */ true);
+        Receiver next = new Receiver(/* breaks= */ false);
+        var snapshot = new OutgoingSnapshot(COPY, broken, TimeUnit.MINUTES.toNanos(1));
+        var sent =
+                CompletableFuture.supplyAsync(
+                        () -> snapshot.send(chunk(0)), Thread::startVirtualThread);
+        broken.offered.join();
+
+        assertThat(snapshot.resume(next, 0)).isTrue();
+
+        assertThat(sent.join()).isTrue();
+        assertThat(next.offered).isCompletedWithValue(chunk(0));
     }
 
     @Test
