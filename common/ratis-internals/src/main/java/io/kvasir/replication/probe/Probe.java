@@ -27,6 +27,8 @@ public enum Probe {
     FOLLOWER_IN_LATER_TERM,
     /// A replica votes for a candidate that is missing from its configuration.
     VOTE_FOR_UNKNOWN_CANDIDATE,
+    /// A candidate has learned that it was removed, and is about to stop.
+    CANDIDATE_DISMISSED,
     /// A replica that was removed before starts in the term of its tombstone.
     TERM_FROM_TOMBSTONE,
     /// A replica rejects a candidate because of its tombstone.

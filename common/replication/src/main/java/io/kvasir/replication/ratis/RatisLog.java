@@ -603,17 +603,18 @@ final class RatisLog implements ReplicatedLog {
             pending.close();
             backlog.close();
             if (!requested && running != null && !isRemoval(running)) {
+                String state = running.getInfo().getCurrentRole() + " in " + running.getRaftConf();
                 context.fatal()
                         .fatal(
                                 group + ": Ratis stopped the replica by itself",
-                                new IllegalStateException("division closed"));
+                                new IllegalStateException("closed as " + state));
             }
         }
 
         /// A removed replica stops itself: a leader once the configuration without it is committed,
         /// and any other when a response to its vote request tells it to.
         private boolean isRemoval(RaftServer.Division running) {
-            return running.getRaftConf().getPeer(self) == null || running.getInfo().isCandidate();
+            return Roles.isDismissed(running) || running.getRaftConf().getPeer(self) == null;
         }
     }
 }

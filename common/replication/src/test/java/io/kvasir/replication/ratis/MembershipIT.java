@@ -46,14 +46,6 @@ final class MembershipIT {
         return texts;
     }
 
-    private static void change(TestCluster cluster, List<Member> members) {
-        await().atMost(TestCluster.LONG)
-                .pollInterval(Duration.ofMillis(100))
-                .until(() ->
-                        result(cluster.leader().log.changeMembers(members))
-                                instanceof MembershipResult.Done);
-    }
-
     @Test
     void formerLeaderIsRemovedOnlyOnceItKnowsTheOutcomeOfItsEntries() {
         try (TestCluster cluster =
@@ -72,7 +64,7 @@ final class MembershipIT {
                             rejected -> assertThat(rejected.reason()).contains("former leader"));
 
             TestCluster.heal();
-            change(cluster, others);
+            cluster.change(others);
             former.remove();
             assertThat(result(inFlight)).isInstanceOf(AppendResult.Rejected.class);
         }
@@ -85,7 +77,7 @@ final class MembershipIT {
             TestCluster.Node added = cluster.add("n2", "a");
             added.rejoin(new LogPosition(50, 1));
 
-            change(cluster, cluster.members());
+            cluster.change(cluster.members());
 
             cluster.awaitTexts(added, List.of("one"));
         }
@@ -102,7 +94,7 @@ final class MembershipIT {
                     cluster.except(former).stream().map(TestCluster.Node::member).toList();
             former.stop();
 
-            change(cluster, others);
+            cluster.change(others);
 
             assertThat(cluster.leader().log.status().members()).hasSameElementsAs(others);
         }
@@ -126,9 +118,9 @@ final class MembershipIT {
 
             List<Member> without =
                     cluster.members().stream().filter(m -> !m.equals(fresh.member())).toList();
-            change(cluster, without);
+            cluster.change(without);
             fresh.state.installFailures.set(2);
-            change(cluster, cluster.members());
+            cluster.change(cluster.members());
             cluster.awaitTexts(fresh, texts);
             assertThat(fresh.state.installs).isNotEmpty();
             texts.addAll(write(cluster, "c", 10));
@@ -249,7 +241,7 @@ final class MembershipIT {
             away.stop();
             TestCluster.Node fourth = cluster.add("n4", "a");
             fourth.create(List.of());
-            change(cluster, cluster.members());
+            cluster.change(cluster.members());
             TestCluster.Node leader = cluster.leader();
             cluster.awaitTexts(fourth, List.of("one"));
             cluster.lose(append -> append.getEntriesCount() > 0 && !isFor(fourth, append));

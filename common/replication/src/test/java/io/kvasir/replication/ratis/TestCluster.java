@@ -330,6 +330,15 @@ final class TestCluster implements AutoCloseable {
                         result(leader().log.append(bytes(text))) instanceof AppendResult.Committed);
     }
 
+    /// Changes the members, and retries until that is done.
+    void change(List<Member> members) {
+        await().atMost(LONG)
+                .pollInterval(Duration.ofMillis(100))
+                .until(() ->
+                        result(leader().log.changeMembers(members))
+                                instanceof ReplicatedLog.MembershipResult.Done);
+    }
+
     static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -107,6 +108,21 @@ final class Candidacy implements ServerInterface {
         }
     }
 
+    /// Stops a candidate that has learned of its removal. If a leader has reached it since, that
+    /// leader is adding it again, and it keeps running.
+    @Override
+    public void shutdown() {
+        Probe.CANDIDATE_DISMISSED.reached();
+        synchronized (replica) {
+            if (ended) {
+                return;
+            }
+            Roles.dismiss(replica);
+        }
+        // Without the lock, because this waits for threads that may need it.
+        plain.shutdown();
+    }
+
     // --- delegated to Ratis
 
     @Override
@@ -147,11 +163,6 @@ final class Candidacy implements ServerInterface {
     @Override
     public boolean isPreVoteEnabled() {
         return plain.isPreVoteEnabled();
-    }
-
-    @Override
-    public void shutdown() {
-        plain.shutdown();
     }
 
     @Override

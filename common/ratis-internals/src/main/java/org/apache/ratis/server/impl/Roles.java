@@ -8,6 +8,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState.StepDownReason;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.LifeCycle.State;
 import org.jspecify.annotations.Nullable;
 
 /// A replica's role state, with an [ElectionTimer] for a follower and a [Candidacy] for a
@@ -19,6 +21,8 @@ public final class Roles extends RoleInfo {
     private final Runnable awaitLeases;
     private final BooleanSupplier fit;
     private final BooleanSupplier replacing;
+
+    private volatile boolean dismissed;
 
     private record Candidate(Candidacy candidacy, LeaderElection election) {}
 
@@ -51,6 +55,21 @@ public final class Roles extends RoleInfo {
     /// Whether the replica is a member, and no change in its log removes it.
     public static boolean isMember(RaftServer.Division replica) {
         return ((RaftServerImpl) replica).getRaftConf().containsInConf(replica.getId());
+    }
+
+    /// Records that a candidate is about to stop because it was removed. From now on it rejects
+    /// entries and vote requests, so that no leader makes it a member again. Call under the
+    /// replica's lock.
+    static void dismiss(RaftServerImpl replica) {
+        ((Roles) replica.getRole()).dismissed = true;
+        var _ =
+                ((LifeCycle) PrivateMember.REPLICA_LIFE.get(replica))
+                        .compareAndTransition(State.RUNNING, State.PAUSING);
+    }
+
+    /// Whether the replica has learned as a candidate that it was removed, and so stops.
+    public static boolean isDismissed(RaftServer.Division replica) {
+        return ((Roles) ((RaftServerImpl) replica).getRole()).dismissed;
     }
 
     /// Whether a snapshot is replacing the state. The replica must not lead until its log continues
