@@ -10,6 +10,10 @@
   <artifactId>kvasir-machine</artifactId>
   <description>One machine of `kvasir start`: its agent, its data directory and the three servers in one process.</description>
 
+  <properties>
+    <kvasir.integrationForks>2</kvasir.integrationForks>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-node</artifactId></dependency>
