@@ -37,12 +37,11 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
                                     .formatted(id, key, String.join(", ", store.keyIds())));
                 });
         ArchivedSetup archived = marks.readSetup();
-        // The mark may have been copied to the new location, together with the old setup.
+        // The mark counts wherever it is found, because the old location can have several names.
         marks.moved(listing, archived.getSetup().getRevision())
-                .filter(_ -> archived.getSetup().getLocation().equals(file.access().getLocation()))
                 .ifPresent(mark -> {
                     throw new InvalidArgumentException(
-                            "the recovery file is outdated: cluster %s has moved its archive away from %s; use the file of the last `kvasir backup setup`, or delete the object %s to accept the old data"
+                            "the recovery file is outdated: cluster %s has moved its archive away from %s; use the file of the last `kvasir backup setup`, or delete the object %s to accept the old data. If this is the new location, the mark was copied here: delete it"
                                     .formatted(id, objects, mark));
                 });
         return new ArchivedCluster(

@@ -132,9 +132,9 @@ class ArchivedClusterTest {
         marks.writeSetup(archived.build());
         assertThat(latest(KEY).id().value()).isOne();
 
-        archived.getSetupBuilder().setRevision("old").setLocation("file:/old");
+        archived.getSetupBuilder().setRevision("old").setLocation("file:/another/mount/point");
         marks.writeSetup(archived.build());
-        assertThat(latest(KEY).id().value()).isOne();
+        assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("has moved its archive");
     }
 
     @Test
