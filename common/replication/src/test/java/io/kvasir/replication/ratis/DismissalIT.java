@@ -30,7 +30,7 @@ final class DismissalIT {
 
     @Test
     void replicaThatIsAddedAgainIgnoresAnEarlierDismissal() {
-        try (TestCluster cluster = TestCluster.of(3, root)) {
+        try (TestCluster cluster = TestCluster.of(3, root, TestCluster::longElectionTimeouts)) {
             cluster.write("one");
             cluster.awaitConverged();
             TestCluster.Node removed = cluster.except(cluster.leader()).getFirst();
@@ -46,6 +46,7 @@ final class DismissalIT {
             try {
                 removeUnnoticed(cluster, removed);
                 result(election);
+                cluster.lose(_ -> false);
                 added = cluster.leader().log.changeMembers(cluster.members());
                 await().atMost(TestCluster.LONG).until(() -> replica.getInfo().isFollower());
             } finally {
@@ -64,7 +65,7 @@ final class DismissalIT {
     /// A snapshot notification that Ratis admitted earlier can still change the role.
     @Test
     void serverSurvivesIfADismissedReplicaBecomesAFollowerWhileItStops() throws IOException {
-        try (TestCluster cluster = TestCluster.of(3, root)) {
+        try (TestCluster cluster = TestCluster.of(3, root, TestCluster::longElectionTimeouts)) {
             TestCluster.Node removed = cluster.except(cluster.leader()).getFirst();
             RaftServer.Division replica = Divisions.of(removed.server, cluster.group).orElseThrow();
             CompletableFuture<Void> applying = new CompletableFuture<>();
@@ -93,6 +94,8 @@ final class DismissalIT {
     }
 
     private static void removeUnnoticed(TestCluster cluster, TestCluster.Node removed) {
+        // Appends that are on their way must not arrive after the links have healed.
+        cluster.lose(removed::receives);
         cluster.isolate(removed);
         cluster.change(cluster.except(removed).stream().map(TestCluster.Node::member).toList());
         TestCluster.heal();

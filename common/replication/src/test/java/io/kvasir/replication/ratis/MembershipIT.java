@@ -211,7 +211,9 @@ final class MembershipIT {
             fourth.create(List.of());
             long term = leader.log.leadership().term();
             cluster.lose(append ->
-                    append.getLeaderTerm() == term && makesMember(append) && isFor(fourth, append));
+                    append.getLeaderTerm() == term
+                            && makesMember(append)
+                            && fourth.receives(append));
             CompletableFuture<MembershipResult> adding =
                     leader.log.changeMembers(cluster.members());
             await().atMost(TestCluster.LONG)
@@ -244,7 +246,7 @@ final class MembershipIT {
             cluster.change(cluster.members());
             TestCluster.Node leader = cluster.leader();
             cluster.awaitTexts(fourth, List.of("one"));
-            cluster.lose(append -> append.getEntriesCount() > 0 && !isFor(fourth, append));
+            cluster.lose(append -> append.getEntriesCount() > 0 && !fourth.receives(append));
             long before = log(cluster, leader).getNextIndex();
             var _ = leader.log.append(bytes("two"));
             await().atMost(TestCluster.LONG)
@@ -268,7 +270,7 @@ final class MembershipIT {
             TestCluster.Node second = cluster.except(leader).getFirst();
             TestCluster.Node third = cluster.add("n3", "a");
             third.create(List.of());
-            cluster.lose(append -> isJoint(append) && isFor(second, append));
+            cluster.lose(append -> isJoint(append) && second.receives(append));
             var _ = leader.log.changeMembers(cluster.members());
             await().atMost(TestCluster.LONG).until(() -> isChanging(cluster, third));
 
@@ -288,12 +290,6 @@ final class MembershipIT {
                 .filter(follower -> follower.getValue().joining())
                 .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    private static boolean isFor(TestCluster.Node node, AppendEntriesRequestProto append) {
-        return RatisNames.peer(node.id)
-                .toByteString()
-                .equals(append.getServerRequest().getReplyId());
     }
 
     private static boolean isJoint(AppendEntriesRequestProto append) {

@@ -177,6 +177,12 @@ final class TestCluster implements AutoCloseable {
             }
         }
 
+        boolean receives(AppendEntriesRequestProto append) {
+            return RatisNames.peer(id)
+                    .toByteString()
+                    .equals(append.getServerRequest().getReplyId());
+        }
+
         boolean leads() {
             return log != null && log.leadership().ready();
         }
