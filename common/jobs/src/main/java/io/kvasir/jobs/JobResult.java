@@ -15,7 +15,8 @@ public sealed interface JobResult {
     /// The job is not retried.
     record Failed(String reason) implements JobResult {}
 
-    /// The job runs again after a delay, on any router.
+    /// The job runs again after a delay, on any router. A delay of over two hours may be cut short
+    /// by [Jobs#resumeAllStranded].
     record Again(Duration delay) implements JobResult {}
 
     static JobResult failed(String reason) {

@@ -17,6 +17,9 @@ public interface JobStore {
     /// at least as recent as the call, but they are not of one moment.
     Map<Job.Key, Job> upcoming(Instant now);
 
+    /// All running jobs, whenever they are due. It reads the whole store.
+    List<Job> running();
+
     /// @param revision the expected revision of the stored job; empty if it must not exist
     /// @return false if the revision differs
     boolean put(Job job, String revision);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The jobs of a cluster. Methods block and fail like those of [JobStore].
@@ -22,6 +23,9 @@ public final class Jobs {
     static final int CONFLICTS_MAX = 20;
 
     private static final Duration STRANDED_AFTER = Duration.ofMinutes(15);
+
+    /// Longer than any job waits for its next step, even an idle one.
+    private static final Duration WAIT_MAX = Duration.ofHours(2);
 
     private final JobStore store;
     private final InstantSource clock;
@@ -140,6 +144,19 @@ public final class Jobs {
     public void resumeIfStranded(Job job) {
         if (job.status() == Job.Status.RUNNING && !job.isDueAt(now().plus(STRANDED_AFTER))) {
             resume(job);
+        }
+    }
+
+    /// Resumes all jobs that are due more than two hours from now. A clock that was ahead has set
+    /// their due times, and they would wait until the correct time has caught up. Call it only with
+    /// the cluster time: by a clock that is behind, every job looks stranded.
+    ///
+    /// @param isResult tests for a job that has ended its work, and waits for days to be deleted
+    public void resumeAllStranded(Predicate<Job> isResult) {
+        for (Job job : store.running()) {
+            if (!job.isDueAt(now().plus(WAIT_MAX)) && !isResult.test(job)) {
+                resume(job);
+            }
         }
     }
 

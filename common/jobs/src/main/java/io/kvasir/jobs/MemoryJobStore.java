@@ -26,9 +26,12 @@ public final class MemoryJobStore implements JobStore {
 
     @Override
     public synchronized Map<Job.Key, Job> upcoming(Instant now) {
-        return Maps.uniqueIndex(
-                jobs.values().stream().filter(job -> job.status() == Job.Status.RUNNING).toList(),
-                Job::key);
+        return Maps.uniqueIndex(running(), Job::key);
+    }
+
+    @Override
+    public synchronized List<Job> running() {
+        return jobs.values().stream().filter(job -> job.status() == Job.Status.RUNNING).toList();
     }
 
     @Override

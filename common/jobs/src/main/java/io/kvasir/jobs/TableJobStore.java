@@ -96,9 +96,18 @@ public final class TableJobStore implements JobStore, JobCache.Source {
 
     @Override
     public Map<Job.Key, Job> upcoming(Instant now) {
-        return tables.cached(TABLE).filter(table -> table.state() != Table.State.CREATING).isEmpty()
-                ? Map.of()
-                : cache.refreshed(now);
+        return exists() ? cache.refreshed(now) : Map.of();
+    }
+
+    @Override
+    public List<Job> running() {
+        return exists() ? dueBy(Instant.ofEpochMilli(Long.MAX_VALUE)) : List.of();
+    }
+
+    private boolean exists() {
+        return tables.cached(TABLE)
+                .filter(table -> table.state() != Table.State.CREATING)
+                .isPresent();
     }
 
     @Override

@@ -101,6 +101,24 @@ class JobsTest {
     }
 
     @Test
+    void resumesStrandedJobsButNeitherIdleOnesNorResults() {
+        jobs.create("copy", "idle", Int64Value.of(0));
+        jobs.acquire(jobs.get("copy", "idle").orElseThrow())
+                .orElseThrow()
+                .suspend(Int64Value.of(0), "shared", SharedLease.IDLE_MAX);
+        now = now.plus(Duration.ofDays(1));
+        Lease stranded = acquire();
+        jobs.create("result", "b", Int64Value.of(0));
+        now = now.minus(Duration.ofDays(1));
+
+        jobs.resumeAllStranded(job -> job.kind().equals("result"));
+
+        assertThat(jobs.due()).map(Job::id).containsExactly("a");
+        assertThatThrownBy(() -> stranded.checkpoint(Int64Value.of(1)))
+                .isInstanceOf(LeaseLostException.class);
+    }
+
+    @Test
     void runnerLimitsConcurrencyAndReleasesLeasesWhenClosed() {
         jobs.create("copy", "b", Int64Value.of(0));
         jobs.create("copy", "c", Int64Value.of(0));

@@ -22,13 +22,17 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// A router's periodic checks of the partition map. Each method is called by one thread.
+/// A router's periodic checks of the partition map and the jobs. Each method is called by one
+/// thread.
 final class BackupWatcher {
     /// Longer than any request, and than plausible clock differences.
     private static final Duration HOLD_TIMEOUT = Duration.ofMinutes(2);
 
     /// A recovery job that waits longer without being idle has missed that recovery is on again.
     static final Duration DELAY_MAX = Duration.ofMinutes(2);
+
+    /// The pause between searches for stranded jobs, each of which reads the whole job table.
+    static final Duration STRANDED_PAUSE = Duration.ofMinutes(5);
 
     private static final int CALL_SECONDS = 10;
 
@@ -135,6 +139,13 @@ final class BackupWatcher {
                     });
         }
         withIdleTables.forEach(archive -> IdleRecoveryJob.start(context, archive));
+    }
+
+    /// Resumes the jobs of any kind that a wrong clock has postponed.
+    void resumeStrandedJobs() {
+        if (context.tables().clockSkewMs().isPresent()) {
+            context.jobs().resumeAllStranded(RestoreJob::isResult);
+        }
     }
 
     /// Copies the map to the default archive if it has changed.

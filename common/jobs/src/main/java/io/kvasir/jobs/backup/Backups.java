@@ -236,6 +236,8 @@ public final class Backups implements AutoCloseable {
         threads.repeat("read the cluster time", Duration.ofSeconds(1), this::updateClock);
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
         threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
+        threads.repeat(
+                "resume stranded jobs", BackupWatcher.STRANDED_PAUSE, watcher::resumeStrandedJobs);
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
         startChecks();
     }

@@ -154,6 +154,12 @@ record RestoreJob(BackupContext context, ManagedTables managed, RestorePoints po
                                 && state.getPoint().getBackupId().equals(backupId));
     }
 
+    /// Whether a job of any kind is a restore that has ended, and is only kept for its result.
+    static boolean isResult(Job job) {
+        return job.kind().equals(KIND)
+                && state(job).getRestore().getState() != Restore.State.RUNNING;
+    }
+
     @Override
     public JobResult run(Lease lease) {
         RestoreJobState.Builder state = state(lease.job()).toBuilder();

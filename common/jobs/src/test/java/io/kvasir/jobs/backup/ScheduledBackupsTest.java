@@ -2,8 +2,10 @@ package io.kvasir.jobs.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Deadline;
 import io.kvasir.archive.format.Span;
 import io.kvasir.archive.format.TableArchive;
+import io.kvasir.jobs.Job;
 import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.schedule.ScheduleHealth;
 import io.kvasir.model.cluster.Level;
@@ -14,11 +16,14 @@ import io.kvasir.proto.v1.HealthReport.Verdict;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ScheduleStatus;
 import io.kvasir.proto.v1.TableState;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.map.ClusterMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +61,35 @@ class ScheduledBackupsTest {
 
         assertThat(days("Orders")).containsExactly("01-08", "01-09", "01-29");
         assertThat(cluster.health()).containsExactly("backup-age");
+    }
+
+    @Test
+    void finishesJobsThatWereCreatedWhileTheClockWasAhead() {
+        Caller caller = Caller.anonymous("test", Deadline.after(1, TimeUnit.MINUTES));
+        cluster.backUp("Orders", "old");
+        cluster.run(Duration.ofMinutes(1));
+        cluster.jumpMs = Duration.ofDays(365).toMillis();
+        var _ =
+                new OnDemandBackups(router.context)
+                        .delete(cluster.backups("Orders").getFirst(), caller);
+        cluster.backUp("Orders", "new");
+        cluster.jumpMs = 0;
+
+        cluster.run(Duration.ofMinutes(30));
+
+        assertThat(cluster.backups("Orders")).map(Backup::getName).containsExactly("new");
+    }
+
+    @Test
+    void routerWithoutTheClusterTimeTakesNoJobForStranded() {
+        run("daily=3", 1);
+        List<Job> before = cluster.store.running();
+        router.offsetMs = -Duration.ofDays(365).toMillis();
+        router.hasClusterTime = false;
+
+        new BackupWatcher(router.context, () -> ClusterMap.EMPTY).resumeStrandedJobs();
+
+        assertThat(cluster.store.running()).isNotEmpty().isEqualTo(before);
     }
 
     @Test

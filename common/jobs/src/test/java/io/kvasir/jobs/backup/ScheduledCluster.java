@@ -34,6 +34,7 @@ import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
 import io.kvasir.routing.bulk.ScanPage;
+import io.kvasir.routing.map.ClusterMap;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -192,6 +193,7 @@ final class ScheduledCluster {
         private final Map<String, JobHandler> handlers = new TreeMap<>();
         private boolean isFrozen;
         private boolean isWorking;
+        private long searchedMs;
 
         private Router(boolean hasSchedules) {
             var stores = new TreeMap<String, BackupStore>();
@@ -225,6 +227,10 @@ final class ScheduledCluster {
         private void check() {
             if (handlers.containsKey(ScheduleJob.KIND)) {
                 watcher.check();
+                if (nowMs - searchedMs >= BackupWatcher.STRANDED_PAUSE.toMillis()) {
+                    searchedMs = nowMs;
+                    new BackupWatcher(context, () -> ClusterMap.EMPTY).resumeStrandedJobs();
+                }
             }
         }
 
