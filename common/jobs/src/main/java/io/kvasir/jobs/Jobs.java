@@ -147,14 +147,15 @@ public final class Jobs {
         }
     }
 
-    /// Resumes all jobs that are due more than two hours from now. A clock that was ahead has set
-    /// their due times, and they would wait until the correct time has caught up. Call it only with
-    /// the cluster time: by a clock that is behind, every job looks stranded.
+    /// Resumes all jobs that are due in more than two hours. A clock that was ahead has set their
+    /// due times, and they would wait until the correct time has caught up.
     ///
+    /// @param clusterTime a fresh reading, because by a clock that is behind, every job looks
+    ///   stranded
     /// @param isResult tests for a job that has ended its work, and waits for days to be deleted
-    public void resumeAllStranded(Predicate<Job> isResult) {
+    public void resumeAllStranded(Instant clusterTime, Predicate<Job> isResult) {
         for (Job job : store.running()) {
-            if (!job.isDueAt(now().plus(WAIT_MAX)) && !isResult.test(job)) {
+            if (!job.isDueAt(clusterTime.plus(WAIT_MAX)) && !isResult.test(job)) {
                 resume(job);
             }
         }

@@ -111,7 +111,7 @@ class JobsTest {
         jobs.create("result", "b", Int64Value.of(0));
         now = now.minus(Duration.ofDays(1));
 
-        jobs.resumeAllStranded(job -> job.kind().equals("result"));
+        jobs.resumeAllStranded(now, job -> job.kind().equals("result"));
 
         assertThat(jobs.due()).map(Job::id).containsExactly("a");
         assertThatThrownBy(() -> stranded.checkpoint(Int64Value.of(1)))

@@ -11,6 +11,7 @@ import io.kvasir.proto.ClusterCodec;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.map.ClusterMap;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -142,9 +143,11 @@ final class BackupWatcher {
     }
 
     /// Resumes the jobs of any kind that a wrong clock has postponed.
-    void resumeStrandedJobs() {
-        if (context.tables().clockSkewMs().isPresent()) {
-            context.jobs().resumeAllStranded(RestoreJob::isResult);
+    ///
+    /// @param clusterMs the time that the control plane has just reported; 0 if it has none
+    void resumeStrandedJobs(long clusterMs) {
+        if (clusterMs > 0) {
+            context.jobs().resumeAllStranded(Instant.ofEpochMilli(clusterMs), RestoreJob::isResult);
         }
     }
 

@@ -237,7 +237,9 @@ public final class Backups implements AutoCloseable {
         threads.repeat("start recovery jobs", Duration.ofMillis(200), watcher::wakeJobs);
         threads.repeat("check backup jobs", INTERVAL, watcher::repairJobs);
         threads.repeat(
-                "resume stranded jobs", BackupWatcher.STRANDED_PAUSE, watcher::resumeStrandedJobs);
+                "resume stranded jobs",
+                BackupWatcher.STRANDED_PAUSE,
+                () -> watcher.resumeStrandedJobs(clusterTimeMs()));
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
         startChecks();
     }
@@ -287,10 +289,14 @@ public final class Backups implements AutoCloseable {
     }
 
     /// A slow response fails, because it would set the time back.
+    private long clusterTimeMs() {
+        return managed.clusterTimeMs(Deadline.after(1, TimeUnit.SECONDS));
+    }
+
     private void updateClock() {
         long now = System.nanoTime();
         if (clock.skewMs().isEmpty() || now - clockUpdatedNanos > INTERVAL.toNanos()) {
-            clock.update(managed.clusterTimeMs(Deadline.after(1, TimeUnit.SECONDS)));
+            clock.update(clusterTimeMs());
             clockUpdatedNanos = now;
         }
     }

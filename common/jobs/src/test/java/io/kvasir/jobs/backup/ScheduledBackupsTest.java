@@ -81,13 +81,14 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void routerWithoutTheClusterTimeTakesNoJobForStranded() {
+    void routerWhoseClockIsBehindTakesNoJobForStranded() {
         run("daily=3", 1);
         List<Job> before = cluster.store.running();
         router.offsetMs = -Duration.ofDays(365).toMillis();
-        router.hasClusterTime = false;
+        BackupWatcher watcher = new BackupWatcher(router.context, () -> ClusterMap.EMPTY);
 
-        new BackupWatcher(router.context, () -> ClusterMap.EMPTY).resumeStrandedJobs();
+        watcher.resumeStrandedJobs(0);
+        watcher.resumeStrandedJobs(cluster.nowMs);
 
         assertThat(cluster.store.running()).isNotEmpty().isEqualTo(before);
     }

@@ -229,7 +229,8 @@ final class ScheduledCluster {
                 watcher.check();
                 if (nowMs - searchedMs >= BackupWatcher.STRANDED_PAUSE.toMillis()) {
                     searchedMs = nowMs;
-                    new BackupWatcher(context, () -> ClusterMap.EMPTY).resumeStrandedJobs();
+                    new BackupWatcher(context, () -> ClusterMap.EMPTY)
+                            .resumeStrandedJobs(isControlPlaneDown ? 0 : nowMs + jumpMs);
                 }
             }
         }
