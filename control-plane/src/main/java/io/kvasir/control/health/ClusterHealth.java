@@ -42,6 +42,8 @@ public final class ClusterHealth {
     /// Bounds the search for affected tables.
     private static final int PARTITIONS_SEARCHED_MAX = 100;
 
+    private static final String CHECK_AGAIN = "check again in a few seconds";
+
     private final ClusterSnapshot snapshot;
     private final PlacementLimits limits;
     private final MachineSummary machines;
@@ -79,6 +81,7 @@ public final class ClusterHealth {
         health.noteHeldLevel();
         snapshot.inMaintenance().forEach(health::noteMaintenance);
         health.problems.addAll(reported);
+        health.requirePoll();
         HealthReport report =
                 HealthAdvice.fitted(
                         HealthReports.of(health.problems),
@@ -120,12 +123,22 @@ public final class ClusterHealth {
                 "node",
                 unseen,
                 "not yet seen by the control plane's new leader",
-                "check again in a few seconds");
+                CHECK_AGAIN);
         machines.record(Finding.DOWN, dead, "");
         machines.record(Finding.DOWN, deadMembers(), "");
         machines.record(Finding.CONTROL_PLANE_DOWN, silent, "");
         machines.record(Finding.DISK_FULL, full, "");
         machines.record(Finding.UNSEEN, unseen, "");
+    }
+
+    /// All nodes can report to a new leader before its first poll of the control planes. Until then
+    /// it does not know that its predecessor is down, so it must not call the cluster healthy.
+    private void requirePoll() {
+        if (snapshot.observed().controlPlanes().levels().isEmpty()
+                && HealthReports.of(problems).getVerdict() == HealthReport.Verdict.HEALTHY) {
+            String reason = "the control plane's new leader has not yet polled the control planes";
+            problems.add(HealthReports.degraded("starting", reason, CHECK_AGAIN));
+        }
     }
 
     private List<NodeId> undrained(NodeHealth health) {

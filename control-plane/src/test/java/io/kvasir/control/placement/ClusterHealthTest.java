@@ -74,6 +74,14 @@ class ClusterHealthTest {
     }
 
     @Test
+    void aNewLeaderReportsNoHealthBeforeItHasPolledTheControlPlanes() {
+        require(
+                observed().withControlPlanes(new ControlPlanePoll(new TreeMap<>(), List.of(), 0)),
+                Verdict.DEGRADED,
+                "starting");
+    }
+
+    @Test
     void reportsControlPlanesAndDisks() {
         require(
                 observed()

@@ -12,7 +12,6 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Registry;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.HealthAdvice;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.HealthProblem;
@@ -160,7 +159,7 @@ class MachineSummaryTest {
     }
 
     private HealthReport report(Observed observed) {
-        var poll = new TreeMap<String, Optional<Level>>();
+        var poll = new TreeMap<>(cluster.snapshot().observed().controlPlanes().levels());
         silentVoters.forEach(id -> poll.put(id, Optional.empty()));
         ClusterSnapshot now = cluster.snapshot();
         ClusterSnapshot seen =

@@ -1,5 +1,6 @@
 package io.kvasir.control.placement;
 
+import io.kvasir.control.observed.ControlPlanePoll;
 import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeDelays;
 import io.kvasir.control.observed.NodeReport;
@@ -44,6 +45,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// A hand-built cluster whose nodes carry out each plan before the next. Disk and load rebalancing
@@ -240,7 +243,10 @@ final class SmallCluster {
                         .add(report(entry, ReplicaStatus.Role.STOPPED));
             }
         }
-        Observed observed = Observed.since(0);
+        SortedMap<String, Optional<Level>> polled =
+                new TreeMap<>(Map.of("cp1", Optional.of(state.level())));
+        Observed observed =
+                Observed.since(0).withControlPlanes(new ControlPlanePoll(polled, List.of(), 0));
         for (int ago = slow.isPresent() ? 4 : 0; ago >= 0; ago--) {
             for (Node node : nodes) {
                 if (!silent.contains(node.id())) {
