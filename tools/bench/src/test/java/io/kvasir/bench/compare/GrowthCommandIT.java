@@ -49,8 +49,8 @@ class GrowthCommandIT {
                                         result.get("workload"),
                                         result.get("errors")))
                 .containsExactly(
-                        "500 items, 1 partition: write, 0 errors",
-                        "1000 items, 1 partition: write, 0 errors",
+                        "500 items, 1 partitions: write, 0 errors",
+                        "1000 items, 1 partitions: write, 0 errors",
                         "1000 items, 3 partitions: write, 0 errors");
         assertThat(command.errors().lines().filter(line -> line.startsWith("compacted after")))
                 .hasSize(3);
