@@ -31,7 +31,8 @@ public interface NodeStore extends AutoCloseable {
         return false;
     }
 
-    /// Removes a partition's store. Idempotent.
+    /// Removes a partition's store. Idempotent. Other threads may still use the store: their calls
+    /// either complete or throw [StoreClosedException].
     void drop(PartitionId partition);
 
     @Override

@@ -8,6 +8,10 @@ import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
 /// The RocksDB read and write options that all partitions share. Never modified after construction.
+///
+/// @param withoutLog lets RocksDB skip a write to a dropped column family, which would otherwise
+///   fail the whole database. The writer must therefore check for a drop afterwards. All writes
+///   need these options, because RocksDB applies concurrent ones with those of the first.
 record AccessOptions(ReadOptions cacheOnly, ReadOptions anyTier, WriteOptions withoutLog)
         implements AutoCloseable {
     private static final long BULK_READAHEAD_BYTES = 2L << 20;
@@ -16,7 +20,7 @@ record AccessOptions(ReadOptions cacheOnly, ReadOptions anyTier, WriteOptions wi
         this(
                 newReadOptions(Tier.CACHE),
                 newReadOptions(Tier.DISK),
-                new WriteOptions().setDisableWAL(true));
+                new WriteOptions().setDisableWAL(true).setIgnoreMissingColumnFamilies(true));
     }
 
     static ReadOptions newReadOptions(Tier tier) {

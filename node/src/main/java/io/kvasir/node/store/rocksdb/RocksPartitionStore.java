@@ -272,6 +272,7 @@ final class RocksPartitionStore implements PartitionStore {
             generation.gaps().beginWrite(mutations);
             database.write(access.withoutLog(), batch);
             generation.gaps().endWrite();
+            requireNotDropped(generation);
             if (batch.hasDelete() || batch.hasDeleteRange()) {
                 deletions.addAndGet(batch.hasDeleteRange() ? Integer.MAX_VALUE : batch.count());
             }
@@ -279,6 +280,14 @@ final class RocksPartitionStore implements PartitionStore {
             throw failure("write", e);
         } finally {
             generation.release();
+        }
+    }
+
+    /// A drop does not wait for running calls, so it can overtake one that has acquired the
+    /// generation.
+    private void requireNotDropped(Generation generation) {
+        if (generation.isDropped()) {
+            throw new StoreClosedException(partition);
         }
     }
 
@@ -410,6 +419,10 @@ final class RocksPartitionStore implements PartitionStore {
             generation.gaps().invalidate(range);
         } catch (RocksDBException e) {
             throw failure("reclaim space of", e);
+        } catch (IllegalArgumentException e) {
+            // RocksJava does not know the status code of a dropped column family.
+            requireNotDropped(generation);
+            throw e;
         } finally {
             generation.release();
         }
