@@ -53,6 +53,7 @@ final class AppliedMembers {
     private static final long ASSUMED = 0;
 
     private final ConfigurationFile file;
+    private final FileOwnership ownership;
     private final LogEntryProto initial;
     private final long base;
     private long openedIndex;
@@ -77,9 +78,14 @@ final class AppliedMembers {
 
     /// @param initialMembers empty for a replica that joined later, or has installed a snapshot
     /// @param base the index up to which the state came from a seed or a snapshot
-    AppliedMembers(ConfigurationFile file, List<Member> initialMembers, long base) {
+    AppliedMembers(
+            ConfigurationFile file,
+            FileOwnership ownership,
+            List<Member> initialMembers,
+            long base) {
         this.base = base;
         this.file = file;
+        this.ownership = ownership;
         this.initial =
                 LogEntryProto.newBuilder()
                         .setIndex(RaftLog.INVALID_LOG_INDEX)
@@ -165,7 +171,8 @@ final class AppliedMembers {
 
     /// Saves the membership of a snapshot that is about to replace the state.
     ///
-    /// @throws IOException if it is corrupt, or if neither the snapshot nor a notification had one
+    /// @throws IOException if it is corrupt, if neither the snapshot nor a notification had one, or
+    ///   if the replica was removed
     synchronized void arrived(LogPosition snapshot, Bytes membership) throws IOException {
         if (membership.length() > 0) {
             LogEntryProto entry = ConfigurationFile.decode(membership.array()).entries().getLast();
@@ -181,6 +188,7 @@ final class AppliedMembers {
         } else {
             throw new IOException("the snapshot at " + snapshot + " came without its members");
         }
+        ownership.require();
     }
 
     /// Records the configuration in a leader's snapshot notification. It matters only to a snapshot
@@ -241,7 +249,7 @@ final class AppliedMembers {
 
     private void save(NavigableMap<Long, LogEntryProto> next) {
         if (!next.equals(history)) {
-            file.write(List.copyOf(next.values()));
+            ownership.ifOwned(() -> file.write(List.copyOf(next.values())));
             history = next;
         }
     }

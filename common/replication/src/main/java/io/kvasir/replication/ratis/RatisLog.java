@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -77,6 +78,7 @@ final class RatisLog implements ReplicatedLog {
     private final ApplyBacklog backlog;
     private final Watchdog watchdog;
     private final Fitness fitness;
+    private final FileOwnership ownership = new FileOwnership();
     private final AppliedMembers applied;
     private final StateMachineAdapter adapter;
     private final ReplicaView view;
@@ -128,6 +130,7 @@ final class RatisLog implements ReplicatedLog {
         this.applied =
                 new AppliedMembers(
                         new ConfigurationFile(context.files().log(group)),
+                        ownership,
                         initialMembers,
                         context.files().read(group).map(Entry::base).orElse(0L));
         this.adapter =
@@ -437,12 +440,16 @@ final class RatisLog implements ReplicatedLog {
         }
         long committed = running.getRaftLog().getLastCommittedIndex();
         if (committed > marked) {
-            try {
-                context.files().mark(group, committed);
-                marked = committed;
-            } catch (IOException e) {
-                LOG.warn("{}: cannot write the commit marker", group, e);
-            }
+            ownership.ifOwned(() -> mark(committed));
+        }
+    }
+
+    private void mark(long committed) {
+        try {
+            context.files().mark(group, committed);
+            marked = committed;
+        } catch (IOException e) {
+            LOG.warn("{}: cannot write the commit marker", group, e);
         }
     }
 
@@ -457,6 +464,11 @@ final class RatisLog implements ReplicatedLog {
         barrier.fail("the replica was closed");
         pending.close();
         purge.closed();
+    }
+
+    /// Stops writing the group's files, so that they can be deleted. Call it after [#closed].
+    void releaseFiles() {
+        ownership.end();
     }
 
     /// The tombstone that this replica leaves. Call it after [#closed].
@@ -561,37 +573,28 @@ final class RatisLog implements ReplicatedLog {
             }
         }
 
-        /// Records that a snapshot is being installed. The replica may have been removed while the
-        /// snapshot was queued. Its record must not be recreated then, because that would claim
-        /// forever that its log exists.
         @Override
         public void installing() throws IOException {
-            if (!context.files()
-                    .updateIfPresent(group, entry -> entry.with(entry.base(), Phase.INSTALLING))) {
-                throw new IOException("the replica was removed before its snapshot arrived");
-            }
+            updateRecord(entry -> entry.with(entry.base(), Phase.INSTALLING));
+            ownership.require();
         }
 
         @Override
         public void notInstalled() {
-            var _ =
-                    context.files()
-                            .updateIfPresent(
-                                    group,
-                                    entry ->
-                                            entry.phase() == Phase.INSTALLING
-                                                    ? entry.with(entry.base(), Phase.WHOLE)
-                                                    : entry);
+            updateRecord(entry ->
+                    entry.phase() == Phase.INSTALLING
+                            ? entry.with(entry.base(), Phase.WHOLE)
+                            : entry);
         }
 
         @Override
         public void replaced(LogPosition position) {
             // Drops the initial members, because the snapshot may skip membership changes.
-            var _ =
-                    context.files()
-                            .updateIfPresent(
-                                    group,
-                                    _ -> new Entry(List.of(), position.index(), Phase.WHOLE));
+            updateRecord(_ -> new Entry(List.of(), position.index(), Phase.WHOLE));
+        }
+
+        private void updateRecord(UnaryOperator<Entry> change) {
+            ownership.ifOwned(() -> context.files().update(group, change));
         }
 
         @Override

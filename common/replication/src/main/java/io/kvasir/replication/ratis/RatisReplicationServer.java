@@ -465,6 +465,7 @@ public final class RatisReplicationServer implements ReplicationServer {
         // Stop first, so that the replica acknowledges nothing that its tombstone lacks.
         if (log != null) {
             stop(log);
+            log.releaseFiles();
         }
         if (files.isStored(group)) {
             files.addTombstone(group, log == null ? Tombstone.NONE : log.tombstone());

@@ -10,6 +10,8 @@ import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import io.kvasir.replication.ratis.TestCluster.Node;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.storage.ConfigurationFile;
+import io.kvasir.replication.ratis.storage.GroupFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Snapshot transfers during which more is written than the log retains.
+/// Snapshot transfers during which more is written than the log retains, or the replica is removed.
 final class LongCopyIT {
     @TempDir Path root;
 
@@ -137,6 +139,51 @@ final class LongCopyIT {
 
             writeUntilPurged(cluster, List.of(leader));
         }
+    }
+
+    @Test
+    void copyOfRemovedReplicaEndsWithoutEffect() throws InterruptedException {
+        try (TestCluster cluster = TestCluster.of(1, root, LongCopyIT::forgetful)) {
+            Node added = removeDuringCopy(cluster);
+
+            finishCopy(added.state);
+
+            assertThat(cluster.fatal).isEmpty();
+            assertThat(added.state.installs).isEmpty();
+            // A recreated record would claim forever that the log exists.
+            assertThat(added.server.stored()).isEmpty();
+        }
+    }
+
+    @Test
+    void copyOfRemovedReplicaLeavesItsSuccessorsFilesAlone() throws InterruptedException {
+        try (TestCluster cluster = TestCluster.of(1, root, LongCopyIT::forgetful)) {
+            Node added = removeDuringCopy(cluster);
+            RecordingStateMachine removed = added.state;
+            added.rejoin(cluster.leader().state.position());
+            GroupFiles files = new GroupFiles(added.directory);
+            GroupFiles.Entry record = files.read(cluster.group).orElseThrow();
+
+            finishCopy(removed);
+
+            assertThat(new ConfigurationFile(files.log(cluster.group)).read()).isEmpty();
+            assertThat(files.read(cluster.group)).contains(record);
+        }
+    }
+
+    /// @return the removed replica's server, which hears nothing more from the leader
+    private Node removeDuringCopy(TestCluster cluster) {
+        Node added = addAfterPurge(cluster);
+        var _ = cluster.leader().log.changeMembers(cluster.members());
+        await().atMost(LONG).until(() -> added.state.copying);
+        cluster.isolate(added);
+        added.remove();
+        return added;
+    }
+
+    private void finishCopy(RecordingStateMachine receiver) throws InterruptedException {
+        copied.countDown();
+        assertThat(receiver.installer.join(LONG)).isTrue();
     }
 
     /// Starts a server whose replica needs a snapshot, which arrives when `copied` opens.

@@ -71,6 +71,9 @@ final class RecordingStateMachine implements StateMachine {
 
     volatile boolean copying;
 
+    /// The thread of the last installation that reached `installGate`.
+    volatile Thread installer;
+
     /// Whether a snapshot that waits for `installGate` reports no new data.
     volatile boolean copyStalls;
 
@@ -201,6 +204,7 @@ final class RecordingStateMachine implements StateMachine {
     private void waitForGate() throws IOException {
         CountDownLatch gate = installGate;
         if (gate != null) {
+            installer = Thread.currentThread();
             copying = true;
             try {
                 gate.await();

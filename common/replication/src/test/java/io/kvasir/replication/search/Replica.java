@@ -169,7 +169,8 @@ final class Replica implements StateMachine {
         }
     }
 
-    /// Takes as long as the server's transfers do at the moment, and may fail.
+    /// Takes as long as the server's transfers do at the moment, and may fail. As on a node, it
+    /// continues if this replica is removed.
     private void transfer(Member source) throws IOException {
         try {
             Thread.sleep(
@@ -178,7 +179,9 @@ final class Replica implements StateMachine {
         } catch (InterruptedException e) {
             throw new IOException(e);
         }
-        if (!isAlive() || process.transfersFail() || group.replica(source.replica()) == null) {
+        if (!process.isAlive()
+                || process.transfersFail()
+                || group.replica(source.replica()) == null) {
             throw new IOException("the transfer from " + source + " has failed");
         }
     }

@@ -254,18 +254,6 @@ public final class GroupFiles {
         }
     }
 
-    /// Like [#update], unless the log is being removed or is gone.
-    ///
-    /// @return whether the log is present
-    public synchronized boolean updateIfPresent(GroupId group, UnaryOperator<Entry> change) {
-        boolean kept =
-                read(group).map(entry -> entry.phase() != Phase.REMOVED).orElse(hasLog(group));
-        if (kept) {
-            update(group, change);
-        }
-        return kept;
-    }
-
     /// Durably marks all logs as `DOUBTED`, so that none can be opened.
     public void doubtAll() {
         for (GroupId group : stored()) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,22 +17,6 @@ class GroupFilesTest {
     private static final GroupId GROUP = new GroupId(7);
 
     @TempDir Path directory;
-
-    /// A late snapshot must not recreate the record, which would claim that the log exists.
-    @Test
-    void doesNotUpdateRemovedGroup() {
-        GroupFiles files = new GroupFiles(directory);
-        files.write(GROUP, new Entry(List.of(), 0, Phase.WHOLE));
-        assertThat(files.updateIfPresent(GROUP, entry -> entry.with(5, Phase.INSTALLING))).isTrue();
-        assertThat(files.read(GROUP)).contains(new Entry(List.of(), 5, Phase.INSTALLING));
-
-        files.write(GROUP, new Entry(List.of(), 5, Phase.REMOVED));
-        assertThat(files.updateIfPresent(GROUP, entry -> entry.with(9, Phase.WHOLE))).isFalse();
-        files.deleteEntry(GROUP);
-        assertThat(files.updateIfPresent(GROUP, entry -> entry.with(9, Phase.WHOLE))).isFalse();
-
-        assertThat(files.isStored(GROUP)).isFalse();
-    }
 
     /// One corrupt record must not prevent a node from starting.
     @ParameterizedTest
