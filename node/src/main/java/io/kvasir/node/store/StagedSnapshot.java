@@ -7,7 +7,7 @@ import java.io.IOException;
 /// atomically even across a crash. Closing it without a commit discards it.
 public interface StagedSnapshot extends AutoCloseable {
     /// @param key must be greater than all earlier keys
-    /// @throws IOException if the disk has too little free space
+    /// @throws IOException if the disk has too little free space, or the store was dropped
     void put(Bytes key, Bytes value) throws IOException;
 
     /// Durably replaces the store's contents with this snapshot. Blocks, and must not overlap a

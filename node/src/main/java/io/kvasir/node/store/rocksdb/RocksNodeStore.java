@@ -435,7 +435,7 @@ public final class RocksNodeStore implements NodeStore {
                 staging().resolve(store.partition() + "." + staged.incrementAndGet()),
                 tables,
                 disk,
-                store.storedBytes(),
+                store,
                 files -> swap(store, files));
     }
 

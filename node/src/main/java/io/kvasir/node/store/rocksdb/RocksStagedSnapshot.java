@@ -23,6 +23,7 @@ final class RocksStagedSnapshot implements StagedSnapshot {
     private final Consumer<List<String>> ingest;
     private final Options options;
     private final DiskSpace disk;
+    private final RocksPartitionStore replaced;
     private final long replacedBytes;
     private final long fileBytesMax;
     private final EnvOptions environment = new EnvOptions();
@@ -32,17 +33,18 @@ final class RocksStagedSnapshot implements StagedSnapshot {
 
     /// @param options is closed together with this object
     /// @param ingest durably makes the files the partition's contents
-    /// @param replacedBytes the size of the store that the snapshot replaces
+    /// @param replaced the store whose contents the snapshot replaces
     RocksStagedSnapshot(
             Path directory,
             Options options,
             DiskSpace disk,
-            long replacedBytes,
+            RocksPartitionStore replaced,
             Consumer<List<String>> ingest) {
         this.directory = directory;
         this.options = options;
         this.disk = disk;
-        this.replacedBytes = replacedBytes;
+        this.replaced = replaced;
+        this.replacedBytes = replaced.storedBytes();
         this.fileBytesMax = options.targetFileSizeBase();
         this.ingest = ingest;
         try {
@@ -55,6 +57,10 @@ final class RocksStagedSnapshot implements StagedSnapshot {
 
     @Override
     public void put(Bytes key, Bytes value) throws IOException {
+        if (replaced.current() == null) {
+            throw new IOException(
+                    "the store of partition " + replaced.partition() + " was dropped");
+        }
         try {
             SstFileWriter file = writer == null ? nextFile() : writer;
             file.put(key.array(), value.array());

@@ -8,10 +8,12 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,6 +96,21 @@ class ConcurrentDropTest {
     @Test
     void reclaimOfDroppedColumnFamilyFailsAsClosed() throws RocksDBException {
         assertFailsAsClosedAfterColumnFamilyDrop(store -> store.reclaim(KeyRange.ALL));
+    }
+
+    /// Otherwise a transfer of gigabytes would run to its end, and keep other snapshots waiting.
+    @Test
+    void snapshotForDroppedStoreAcceptsNoMoreRecords() throws IOException {
+        try (RocksNodeStore stores = open();
+                StagedSnapshot snapshot = stores.create(LEAVING).stage()) {
+            snapshot.put(KEY, VALUE);
+            stores.drop(LEAVING);
+            stores.create(LEAVING);
+
+            assertThatThrownBy(() -> snapshot.put(KEY.successor(), VALUE))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("dropped");
+        }
     }
 
     /// Stops a drop halfway, where the column family is gone but the store is still open.
