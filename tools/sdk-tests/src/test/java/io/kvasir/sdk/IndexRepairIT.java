@@ -20,6 +20,7 @@ import io.kvasir.client.PutItem;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableIndex;
 import io.kvasir.launcher.RunningCluster;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
@@ -302,9 +303,7 @@ class IndexRepairIT {
                         .findFirst()
                         .orElseThrow();
         Index index = table.index(INDEX).orElseThrow();
-        // The session's range holds no table, so it fences no real feed.
-        FeedSession session =
-                FeedSession.newBuilder().setEnd(ByteString.copyFrom(new byte[1])).setId(1).build();
+        FeedSession session = sessionBeside(ItemKeys.ofItem(table, deletes.getFirst()));
         FeedRequest.Builder step =
                 FeedRequest.newBuilder().setIndex(index.keyspace().value()).setSession(session);
         for (Item item : puts) {
@@ -319,6 +318,22 @@ class IndexRepairIT {
         await().atMost(Duration.ofMinutes(1)).until(() -> isTaken(step.setNumber(++steps)));
         // The check first looks entries up on any replica, and no router knows of this write.
         await().atMost(Duration.ofMinutes(1)).until(() -> isAppliedEverywhere(step.getDeletes(0)));
+    }
+
+    /// A session that neither fences the table's real feed nor is fenced by it. That feed covers
+    /// the whole partition of the table, which is too small to have several.
+    private FeedSession sessionBeside(Bytes itemKey) {
+        Partition other =
+                client.admin().describe().getPartitionsList().stream()
+                        .map(PartitionStatus::getPartition)
+                        .filter(each -> !range(each).contains(itemKey))
+                        .findFirst()
+                        .orElseThrow();
+        return FeedSession.newBuilder()
+                .setStart(other.getRange().getStart())
+                .setEnd(other.getRange().getEnd())
+                .setId(1)
+                .build();
     }
 
     private static ByteString entry(Table table, Index index, Item item) {
