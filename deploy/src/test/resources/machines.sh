@@ -115,6 +115,8 @@ lifecycle() {
   step "lose the first, and remove it"
   power_off 1
   progress
+  # A read finds the control plane's new leader. A change that is sent to the dead one has an unknown outcome.
+  on 2 machine list >/dev/null
   on 2 machine remove machine-1
   healthy 2
   (($(on 2 machine list | grep -c voter) == 3))
