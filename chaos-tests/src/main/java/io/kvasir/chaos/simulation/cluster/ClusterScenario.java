@@ -32,6 +32,8 @@ public abstract class ClusterScenario extends Scenario {
     /// The timeout of a write.
     public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration POLL = Duration.ofSeconds(1);
+
     protected final SimulatedNodes nodes;
     protected final ScriptedControlPlane controlPlane;
 
@@ -97,6 +99,19 @@ public abstract class ClusterScenario extends Scenario {
                             + "; partitions are "
                             + nodes.leaders().stream().map(Replica::state).toList());
         }
+    }
+
+    /// Polls a condition for as long as a healed cluster may need. Unlike `await`, it does not
+    /// evaluate it after every event.
+    public final boolean becomesTrue(BooleanSupplier condition) {
+        long until = simulation.nanoTime() + SimulatedNodes.SOON.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (simulation.nanoTime() > until) {
+                return false;
+            }
+            simulation.runFor(POLL);
+        }
+        return true;
     }
 
     protected final void awaitAllKeysServed() {

@@ -3,7 +3,6 @@ package io.kvasir.chaos.simulation.feature;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
 import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
-import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.chaos.simulation.transaction.TransactionCheck;
 import io.kvasir.chaos.simulation.transaction.TransactionScenario;
 import io.kvasir.model.Bytes;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -334,19 +332,6 @@ public class FeatureRun extends TransactionScenario {
         if (mix.has(SimulatedFault.IDLE_HOURS) && chance(0.5)) {
             clocks.skip(Duration.ofHours(1 + random.nextInt(IDLE_HOURS_MAX)));
         }
-    }
-
-    /// Polls a condition for as long as a healed cluster may need. Unlike `await`, it does not
-    /// evaluate it after every event.
-    boolean becomesTrue(BooleanSupplier condition) {
-        long until = simulation.nanoTime() + SimulatedNodes.SOON.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (simulation.nanoTime() > until) {
-                return false;
-            }
-            simulation.runFor(SWEEPS);
-        }
-        return true;
     }
 
     @Override

@@ -218,6 +218,8 @@ public abstract class TransactionScenario extends ClusterScenario {
         simulation.runFor(QUIET);
         clocks.skip(TOKENS_EXPIRED.plusMillis(clocks.aheadMsMax()));
         simulation.runFor(QUIET);
+        // Even a healed cluster's log fails some appends, and each delays a deletion by seconds.
+        var _ = becomesTrue(() -> tokens().findAny().isEmpty());
         return tokens().count();
     }
 

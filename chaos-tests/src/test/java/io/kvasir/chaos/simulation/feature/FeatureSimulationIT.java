@@ -63,6 +63,12 @@ class FeatureSimulationIT {
         assertThat(run.run().failures()).isEmpty();
     }
 
+    /// With this seed, three sweeps in a row get an unknown outcome or have their entry ignored.
+    @Test
+    void tokensAreDeletedAfterSeveralSweepsHaveFailed() {
+        assertThat(FeatureRun.of(new Seed(0x35a8417538f0feeeL)).run().failures()).isEmpty();
+    }
+
     @Test
     void sameSeedGivesSameRunWithAllFeaturesAndFaults() {
         Mix all =
