@@ -169,8 +169,8 @@ final class Replica implements StateMachine {
         }
     }
 
-    /// Takes as long as the server's transfers do at the moment, and may fail. As on a node, it
-    /// continues if this replica is removed.
+    /// Takes as long as the server's transfers do at the moment, and may fail. It continues if this
+    /// replica is removed, as on a node when the removal comes after the last record.
     private void transfer(Member source) throws IOException {
         try {
             Thread.sleep(
