@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.kvasir</groupId>
     <artifactId>kvasir</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>kvasir-cli</artifactId>
   <description>The kvasir command.</description>
