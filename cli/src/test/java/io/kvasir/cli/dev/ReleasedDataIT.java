@@ -73,7 +73,7 @@ class ReleasedDataIT {
 
     /// Later than every write in the archives, and within the 30 days for which `Orders` keeps
     /// changes.
-    private static final Instant AFTER_RELEASE = Instant.parse("2027-01-04T10:35:00Z");
+    private static final Instant AFTER_RELEASE = Instant.parse("2027-01-09T01:28:00Z");
 
     private static final Map<String, String> ORDERS = Map.of("TableName", "Orders");
     private static final List<String> INDEXES = List.of("byCity", "byState", "byTotal");
@@ -122,7 +122,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.4.0", "0.5.0"})
+    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
     void opensTheDataOfLaterReleasesAndSearchesTheirVectors(String version) throws Exception {
         open(
                 version,
