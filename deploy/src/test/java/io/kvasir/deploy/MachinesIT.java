@@ -73,6 +73,22 @@ class MachinesIT {
                 .contains("acknowledged items are present");
     }
 
+    /// Each archive is what that release wrote in the scenario `fixture`.
+    @ParameterizedTest
+    @ValueSource(strings = "0.6.0")
+    @Timeout(1200)
+    void opensTheMachinesOfRelease(String version) throws Exception {
+        Path archives = Repository.ROOT.resolve("deploy/src/test/resources/released-machines");
+        assertThat(
+                        new IsolatedScript("machines.sh")
+                                .run(
+                                        directory,
+                                        installed.resolve("usr/bin/kvasir"),
+                                        Path.of("released"),
+                                        archives.resolve(version + ".tar.xz")))
+                .contains("acknowledged items are present");
+    }
+
     @Test
     @Timeout(1200)
     void rebuildsALostClusterFromItsRecoveryFile() throws Exception {
