@@ -4,7 +4,7 @@
 
   <groupId>io.kvasir</groupId>
   <artifactId>kvasir</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Kvasir</name>
   <description>A self-hosted, horizontally scaling key-value and document store.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.kvasir</groupId>
     <artifactId>kvasir</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>kvasir-embedded</artifactId>
   <description>A temporary cluster inside the calling process, without the command's logging configuration.</description>

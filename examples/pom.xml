@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.kvasir</groupId>
     <artifactId>kvasir</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>kvasir-examples</artifactId>
   <description>Worked examples on an unmodified AWS SDK and on Kvasir's own client; the tests run them.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.kvasir</groupId>
     <artifactId>kvasir</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>kvasir-proto</artifactId>
   <description>The protocols and the classes generated from them.</description>

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.kvasir</groupId>
   <artifactId>kvasir-bom</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Kvasir BOM</name>
   <description>The versions of Kvasir's Java client and test support that belong together.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.kvasir</groupId>
     <artifactId>kvasir</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The version, settings and recent log of this process. Like logging, it is global to the process.
 public final class ProcessRecord {
-    public static final String VERSION = "0.6.0";
+    public static final String VERSION = "0.7.0-SNAPSHOT";
 
     private static final int LOG_CHARS_MAX = 512 << 10;
 
