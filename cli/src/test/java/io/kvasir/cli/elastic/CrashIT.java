@@ -197,7 +197,7 @@ class CrashIT {
 
     /// A leader that loses an election meanwhile is removed without a leadership transfer.
     private boolean isHeldOnItsWay(Move move) {
-        await().atMost(TIMEOUT)
+        await().atMost(ElasticCluster.SETTLE_TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() ->
                         world.gate().isHeld() || !world.holds(move.from(), move.before().id()));

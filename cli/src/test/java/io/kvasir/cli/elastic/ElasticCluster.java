@@ -60,8 +60,9 @@ final class ElasticCluster implements AutoCloseable {
     static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /// Leaderless remnants of a merged partition are removed after a minute.
-    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(150);
+    /// Leaderless remnants of a merged partition are removed after a minute. A leadership transfer
+    /// that fails on a busy machine is repeated after 20, 60 and 140 seconds.
+    static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(150);
 
     private static final Duration SOON = Duration.ofMillis(20);
     private static final String HOST = "127.0.0.1";
