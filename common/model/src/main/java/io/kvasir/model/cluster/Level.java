@@ -109,8 +109,11 @@ public record Level(int value) implements Comparable<Level> {
     /// Policies can name the actions that set up backups and link regions.
     public static final Level SETUP_ACTIONS = MOVING_MACHINES;
 
+    /// The cluster stores what it needs to notice that its disks went back in time.
+    public static final Level REVERTED_DISKS = new Level(12);
+
     /// The level that this build supports.
-    public static final Level OF_BUILD = MOVING_MACHINES;
+    public static final Level OF_BUILD = REVERTED_DISKS;
 
     public Level {
         if (value < 1) {
