@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.replication.probe.Probe;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,11 +23,7 @@ final class ReplicationSearchIT {
     @Timeout(value = 2, unit = TimeUnit.DAYS)
     void keepsRaftsPropertiesUnderRandomFaults() throws Exception {
         Duration time = Duration.ofMinutes(Long.getLong("kvasir.search.minutes", 1));
-        String given = System.getProperty("kvasir.seed", "");
-        long seed =
-                given.isEmpty()
-                        ? ThreadLocalRandom.current().nextLong()
-                        : Long.parseUnsignedLong(given.replace("0x", ""), 16);
+        long seed = Search.seed(System.getProperty("kvasir.seed", ""));
 
         assertThat(Search.run(seed, time, 1, Path.of("target/search"))).isEmpty();
 

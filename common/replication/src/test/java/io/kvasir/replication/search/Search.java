@@ -10,11 +10,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /// A sequence of [Trial]s. The directory of a failed one stays, with its events and servers.
 final class Search {
     private Search() {}
+
+    /// For `.ci/try-patches`. The arguments are the seconds, the seed and the directory.
+    static void main(String[] arguments) throws IOException, InterruptedException {
+        Duration time = Duration.ofSeconds(Long.parseLong(arguments[0]));
+        System.exit(run(seed(arguments[1]), time, 1, Path.of(arguments[2])).size());
+    }
+
+    /// @param given hexadecimal; empty for a fresh seed
+    static long seed(String given) {
+        return given.isEmpty()
+                ? ThreadLocalRandom.current().nextLong()
+                : Long.parseUnsignedLong(given.replace("0x", ""), 16);
+    }
 
     /// @param failuresMax the search ends early after this many failed trials
     /// @return a description of each failure
