@@ -22,7 +22,7 @@ final class ColumnsOption {
             names = "--column-type",
             paramLabel = "COLUMN=TYPE",
             description =
-                    "CSV: S (default), N, B (Base64 or a database's hexadecimal), BOOL, JSON, DYNAMODB (typed JSON) or CQL (Cassandra collections). Overrides a"
+                    "CSV: S (default), N, B (Base64 or a database's hexadecimal), BOOL, JSON, DYNAMODB (typed JSON, also as the AWS console writes it) or CQL (Cassandra collections). Overrides a"
                             + " header such as qty::N. Table and index keys have their own types.")
     private Map<String, String> types = new LinkedHashMap<>();
 

@@ -17,7 +17,7 @@ public enum ColumnType {
     CQL,
     /// Plain JSON: any value without sets or binary values.
     JSON,
-    /// DynamoDB's typed JSON: any value.
+    /// DynamoDB's typed JSON: any value. Also the [ConsoleCells].
     DYNAMODB;
 
     /// The suffix that declares this type in a header cell.

@@ -75,6 +75,7 @@ public final class CsvColumns {
                     column.isDeclared |=
                             !(value instanceof AttributeValue.StringValue(String text))
                                     || text.isEmpty()
+                                    || ConsoleCells.hasTypedMember(text)
                                     || needsEscape(text);
                 });
     }

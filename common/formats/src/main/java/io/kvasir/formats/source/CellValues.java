@@ -5,6 +5,7 @@ import io.kvasir.archive.text.Dialect;
 import io.kvasir.archive.text.TableRows.Cell;
 import io.kvasir.formats.csv.Cells;
 import io.kvasir.formats.csv.ColumnType;
+import io.kvasir.formats.csv.ConsoleCells;
 import io.kvasir.formats.source.ImportSource.Format;
 import io.kvasir.formats.source.TableLayout.Column;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -43,7 +44,12 @@ final class CellValues {
             "binary values that start with 0x are read as Base64; --format cqlsh reads them as hexadecimal";
     private static final String UNTYPED =
             "possible %s are stored as text; --column-type NAME=%s converts them, and NAME=S confirms the text";
+    private static final String FROM_CONSOLE =
+            "maps, lists and sets are read as the AWS console writes them, and binary sets become string sets; --format csv keeps the text";
+    private static final String TYPES_KEPT =
+            "possible type descriptors of the AWS console are stored as map keys; --column-type NAME=DYNAMODB removes them";
 
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*+)(\\.[0-9]++)?");
     private static final Pattern BYTEA = Pattern.compile("\\\\x[0-9a-f]*+");
     private static final Pattern BLOB = Pattern.compile("0x[0-9a-f]*+");
 
@@ -51,6 +57,7 @@ final class CellValues {
     private final ImportSource source;
     private final CellNumbers numbers;
     private final CqlshEscapes escapes;
+    private final ConsoleCsv console;
     private final Warnings warnings;
 
     CellValues(
@@ -58,11 +65,13 @@ final class CellValues {
             ImportSource source,
             CellNumbers numbers,
             CqlshEscapes escapes,
+            ConsoleCsv console,
             Warnings warnings) {
         this.layout = layout;
         this.source = source;
         this.numbers = numbers;
         this.escapes = escapes;
+        this.console = console;
         this.warnings = warnings;
     }
 
@@ -176,6 +185,12 @@ final class CellValues {
     }
 
     private AttributeValue value(long line, Column column, String text) {
+        Optional<AttributeValue> collection = console.collection(column, text);
+        if (collection.isPresent()) {
+            warn(FROM_CONSOLE, line, column, text);
+            UnpairedSurrogates.reject(column.name(), collection.get());
+            return collection.get();
+        }
         return switch (column.type()) {
             case S -> {
                 warnIfUntyped(line, column, text);
@@ -185,9 +200,38 @@ final class CellValues {
             case B -> binary(line, column, text);
             case BOOL -> bool(text);
             case CQL -> CqlLiteral.parse(text);
-            case JSON -> json(column, text);
-            case DYNAMODB -> JsonItems.typedValue(json(column, text));
+            case JSON -> {
+                if (console.mayBeCollection(column, text)) {
+                    warn(TYPES_KEPT, line, column, text);
+                }
+                yield json(column, text);
+            }
+            case DYNAMODB -> {
+                AttributeValue value = typed(column, text);
+                UnpairedSurrogates.reject(column.name(), value);
+                yield value;
+            }
         };
+    }
+
+    /// Accepts a value with or without its outer type descriptor. No text is valid in both forms,
+    /// because descriptors and names alternate.
+    private static AttributeValue typed(Column column, String text) {
+        String type = ConsoleCsv.headerType(column).orElse("");
+        if (type.equals("SS") || type.equals("NS") || type.equals("BS")) {
+            return ConsoleCells.set(type, text);
+        }
+        if (type.equals("NULL") && (text.equals("true") || text.equals("null"))) {
+            return new AttributeValue.NullValue();
+        }
+        try {
+            return JsonItems.typedValue(JsonItems.readValue(text));
+        } catch (InvalidArgumentException e) {
+            if (!ConsoleCells.isCollection(text)) {
+                throw e;
+            }
+            return ConsoleCells.collection(text);
+        }
     }
 
     /// A database's file has no types, and a text column may hold the same characters, so nothing
@@ -207,6 +251,16 @@ final class CellValues {
             warn(UNTYPED.formatted("binary values", ColumnType.B), line, column, text);
         } else if (isCqlsh && CqlLiteral.isBracketed(text)) {
             warn(UNTYPED.formatted("collections", ColumnType.CQL), line, column, text);
+        } else if (console.mayBeCollection(column, text)) {
+            warn(UNTYPED.formatted("collections", ColumnType.DYNAMODB), line, column, text);
+        } else if (console.isEvident() && console.isOpen(column)) {
+            if (text.equals("true") || text.equals("false")) {
+                warn(UNTYPED.formatted("booleans", ColumnType.BOOL), line, column, text);
+            } else if (text.equals("null")) {
+                warn(UNTYPED.formatted("nulls", ColumnType.JSON), line, column, text);
+            } else if (NUMBER.matcher(text).matches()) {
+                warn(UNTYPED.formatted("numbers", ColumnType.N), line, column, text);
+            }
         }
     }
 

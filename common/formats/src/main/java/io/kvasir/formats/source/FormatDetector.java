@@ -98,6 +98,7 @@ record FormatDetector(
         TableLayout layout = TableLayout.of(start, isWhole, schema, source);
         CellNumbers numbers = new CellNumbers(source.decimalSign());
         CqlshEscapes escapes = new CqlshEscapes(layout.separator());
+        ConsoleCsv console = ConsoleCsv.of(layout, start, schema, source);
         TableSource.survey(start, isWhole, layout, numbers, escapes);
         String name =
                 "columns separated by "
@@ -110,7 +111,7 @@ record FormatDetector(
                                 : "")
                         + layout.dialect().description();
         return new Detected(
-                new TableSource(text, layout, source, numbers, escapes, encoding),
+                new TableSource(text, layout, source, numbers, escapes, console, encoding),
                 name,
                 layout.columns());
     }

@@ -211,6 +211,13 @@ record TableLayout(
 
         /// The columns before the table's schema and the options are applied.
         List<Column> columns() {
+            List<Column> typed =
+                    row.cells().stream()
+                            .flatMap(cell -> ConsoleCsv.typedColumn(cell.text()).stream())
+                            .toList();
+            if (typed.size() == row.cells().size()) {
+                return typed;
+            }
             return row.cells().stream()
                     .map(cell ->
                             column(
@@ -321,11 +328,10 @@ record TableLayout(
         String implied =
                 key.map(each -> each.type().name())
                         .orElse(source.indexType(column.name()).orElse("S"));
+        boolean isInHeader = column.isDeclared() || ConsoleCsv.headerType(column).isPresent();
         String type =
                 source.columnTypes()
-                        .getOrDefault(
-                                column.name(),
-                                column.isDeclared() ? column.type().name() : implied);
+                        .getOrDefault(column.name(), isInHeader ? column.type().name() : implied);
         return ColumnType.valueOf(type);
     }
 

@@ -39,10 +39,11 @@ final class TableSource implements RecordSource {
             ImportSource source,
             CellNumbers numbers,
             CqlshEscapes escapes,
+            ConsoleCsv console,
             TextEncoding encoding) {
         this.rows = layout.rows(text);
         this.layout = layout;
-        this.values = new CellValues(layout, source, numbers, escapes, warnings);
+        this.values = new CellValues(layout, source, numbers, escapes, console, warnings);
         this.encoding = encoding;
         this.hasShortRows = source.hasShortRows();
         for (Column column : layout.columns()) {
