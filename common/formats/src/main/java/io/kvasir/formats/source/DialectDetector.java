@@ -122,6 +122,11 @@ final class DialectDetector {
             if (source.hasShortRows() && best.width() == 1) {
                 return usual;
             }
+            if (best.width() == 1) {
+                throw new InvalidArgumentException(
+                        "--columns names %s, but the first row is not separated by commas, semicolons, tabs or '|'"
+                                .formatted(Plural.of(columns, "column")));
+            }
             throw new InvalidArgumentException(
                     "--columns names %s, but the first row has %d, separated by %s"
                                     .formatted(

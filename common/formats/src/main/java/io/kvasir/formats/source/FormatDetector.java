@@ -42,6 +42,7 @@ record FormatDetector(
         if (start.isBlank() && isWhole) {
             return new Detected(Optional::empty, "no records");
         }
+        UnsupportedText.reject(start);
         boolean isTyped = source.format() == Format.AUTO || source.format() == Format.DYNAMODB;
         if (isTyped && DataPipelineJson.isHiveLine(start)) {
             JsonRecords records = new JsonRecords(schema, Format.DYNAMODB, encoding);

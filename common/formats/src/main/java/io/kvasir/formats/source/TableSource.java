@@ -20,11 +20,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.regex.Pattern;
 
 /// The rows of a delimited text as items.
 final class TableSource implements RecordSource {
     static final String SHORT_ROWS_ADVICE =
             "; if rows may omit their last cells, pass --short-rows";
+
+    /// The footer of a query's result, as psql, cqlsh and sqlcmd print it.
+    private static final Pattern ROW_COUNT = Pattern.compile("\\([0-9]+ rows?( affected)?\\)");
 
     private final Warnings warnings = new Warnings();
     private final TableRows rows;
@@ -150,16 +154,35 @@ final class TableSource implements RecordSource {
         return new SourceRecord.Bad(row.line(), reason, row.written(layout.separator()));
     }
 
-    private Item item(Row row) {
+    /// A line without a separator is more likely a title or a footer than a row, so the option is
+    /// not advised for it.
+    private void checkShort(Row row) {
         List<Cell> cells = row.cells();
-        if (cells.size() < layout.columns().size() && !hasShortRows) {
+        String first = cells.getFirst().text();
+        if (cells.size() == 1 && ROW_COUNT.matcher(first).matches()) {
+            throw new InvalidArgumentException(Warnings.shown(first) + " is a footer, not a row");
+        }
+        if (!hasShortRows) {
             throw new InvalidArgumentException(
                     Plural.of(cells.size(), "cell")
                             + ", but "
                             + layout.naming()
                             + " has "
                             + layout.columns().size()
-                            + SHORT_ROWS_ADVICE);
+                            + (cells.size() > 1 ? SHORT_ROWS_ADVICE : ""));
+        }
+        if (cells.size() == 1) {
+            warnings.add(
+                    "lines without a separator become items with only a key",
+                    row.line(),
+                    () -> Warnings.shown(first));
+        }
+    }
+
+    private Item item(Row row) {
+        List<Cell> cells = row.cells();
+        if (cells.size() < layout.columns().size()) {
+            checkShort(row);
         }
         SequencedMap<String, AttributeValue> attributes = new LinkedHashMap<>();
         for (int i = 0; i < cells.size(); i++) {

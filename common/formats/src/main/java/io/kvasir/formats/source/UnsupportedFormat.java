@@ -20,6 +20,7 @@ enum UnsupportedFormat {
             "5047434f50590aff0d0a00",
             "PostgreSQL's binary COPY format",
             "use the text or CSV format"),
+    POSTGRES_ARCHIVE(0, "5047444d5001", "an archive of pg_dump", UnsupportedText.FROM_POSTGRES),
     BINARY_ION(0, "e00100ea", "Amazon Ion", "export the table as DynamoDB JSON"),
     ION(0, "24696f6e5f315f30", "Amazon Ion", "export the table as DynamoDB JSON");
 
@@ -51,9 +52,13 @@ enum UnsupportedFormat {
                     && HexFormat.of()
                             .formatHex(head, file.offset, end)
                             .matches(file.magic + ".*")) {
-                throw new InvalidArgumentException(
-                        "this is " + file.kind + ", which is not supported: " + file.advice);
+                throw error(file.kind, file.advice);
             }
         }
+    }
+
+    static InvalidArgumentException error(String kind, String advice) {
+        return new InvalidArgumentException(
+                "this is " + kind + ", which is not supported: " + advice);
     }
 }

@@ -221,8 +221,8 @@ class TableSourceTest {
         InputFile all = file.named("id", "name", "spare", "note");
 
         assertThat(some.read().bad())
-                .hasSize(2)
-                .allMatch(bad -> bad.reason().endsWith("--short-rows"));
+                .map(bad -> bad.reason().endsWith("--short-rows"))
+                .containsExactly(true, false);
         assertThatThrownBy(all::read).hasMessageEndingWith("--short-rows");
         assertThat(some.withShortRows().read().items())
                 .isEqualTo(all.withShortRows().read().items())
