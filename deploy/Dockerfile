@@ -16,8 +16,10 @@ COPY tools /opt/kvasir/tools
 ENV KVASIR_REHEARSAL=off
 RUN /opt/kvasir/kvasir rehearse || echo "The rehearsal failed: servers will start more slowly." \
  && ln -s /opt/kvasir/kvasir /usr/local/bin/kvasir \
- && install -d -o 10001 -g 10001 /var/lib/kvasir
+ && install -d -o 10001 -g 10001 /var/lib/kvasir /var/lib/kvasir-home
 
+# `kvasir start` records its membership there, outside the data volume.
+ENV HOME=/var/lib/kvasir-home
 USER 10001:10001
 WORKDIR /var/lib/kvasir
 VOLUME /var/lib/kvasir

@@ -14,7 +14,7 @@ cd "$folder"
 resolve() { printf '%s\n' '127.0.0.1 localhost' "10.0.0.$1 db.example.net" >hosts; }
 resolve 1
 mount --bind hosts /etc/hosts
-export XDG_CONFIG_HOME=$folder KVASIR_REHEARSAL=off KVASIR_JAVA_OPTS=-XX:TieredStopAtLevel=1
+export XDG_CONFIG_HOME=$folder KVASIR_STATE=$folder/state KVASIR_REHEARSAL=off KVASIR_JAVA_OPTS=-XX:TieredStopAtLevel=1
 export AWS_EC2_METADATA_DISABLED=true AWS_DEFAULT_REGION=us-east-1 no_proxy='*'
 unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN
 trap '[ $? = 0 ] || tail -n 15 m*.log' EXIT

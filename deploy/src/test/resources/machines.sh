@@ -12,7 +12,7 @@ folder=$1 kvasir=$2 here=$(dirname "$0")
 for number in 1 2 3 4 20; do add_host "$number"; done
 printf '%s\n' '127.0.0.1 localhost' 10.0.0.{1,2,3}' db.example.net' >"$folder/hosts"
 mount --bind "$folder/hosts" /etc/hosts
-export XDG_CONFIG_HOME=$folder KVASIR_REHEARSAL=off KVASIR_JAVA_OPTS=-XX:TieredStopAtLevel=1
+export XDG_CONFIG_HOME=$folder KVASIR_STATE=$folder/state KVASIR_REHEARSAL=off KVASIR_JAVA_OPTS=-XX:TieredStopAtLevel=1
 export AWS_EC2_METADATA_DISABLED=true RESOLV_MULTI=on no_proxy='*'
 trap '[ $? = 0 ] || tail -n 15 "$folder"/*.log' EXIT
 pids=()

@@ -8,9 +8,11 @@ import io.kvasir.cli.Kvasir;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.control.machine.SharedConfiguration;
 import io.kvasir.machine.JoinSecrets;
+import io.kvasir.machine.MembershipRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -50,6 +52,12 @@ class ProvisioningExamplesTest {
                 .hasSameSizeAs(services)
                 .doesNotHaveDuplicates()
                 .allMatch(each -> each.endsWith(":" + volume));
+        String home = found("(?m)^ENV HOME=(.+)", text("deploy/Dockerfile")).getFirst();
+        assertThat(Path.of(home).startsWith(volume)).isFalse();
+        assertThat(file.get("services").findValues("volumes"))
+                .map(each -> each.path(1).asText())
+                .doesNotHaveDuplicates()
+                .allMatch(each -> each.endsWith(":" + home));
         List<String> commands = found("(?:--rm|exec kvasir-1) (kvasir [a-z0-9 -]+)", COMPOSE);
         assertThat(commands).isNotEmpty();
         commands.forEach(each -> ShellScript.commands(each).forEach(DocumentedCommand::check));
@@ -65,6 +73,16 @@ class ProvisioningExamplesTest {
         assertThat(text("deploy/debian/units/kvasir-SERVER.service"))
                 .contains("WorkingDirectory=" + file.at("/mounts/0/1").asText() + "\n");
         assertThat(addresses(found("KVASIR_MACHINES=(.+)", CLOUD_INIT).getFirst())).hasSize(3);
+    }
+
+    @Test
+    void theServicesRecordTheirMembershipOutsideTheDataDisk() {
+        String unit = text("deploy/debian/units/kvasir-SERVER.service");
+        Path state = Path.of(found(MembershipRecord.VARIABLE + "=(.+)", unit).getFirst());
+        assertThat(state.startsWith(found("WorkingDirectory=(.+)", unit).getFirst())).isFalse();
+        assertThat(found("StateDirectory=(.+)", unit).getFirst().split(" ", -1))
+                .as("the directories that the sandbox can write")
+                .contains(Path.of("/var/lib").relativize(state).toString());
     }
 
     private static List<String> addresses(String list) {

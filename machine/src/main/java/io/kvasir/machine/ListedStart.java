@@ -37,6 +37,9 @@ import java.util.function.Consumer;
 /// - *Creating*: it is the first of the sorted list, and all were empty in two consecutive, equal
 ///   rounds.
 ///
+/// An empty machine that has a [MembershipRecord] responds as a *former* member. It joins like any
+/// other, but if all listed machines respond and none is a member, it stops with an error.
+///
 /// Invariants:
 ///
 /// - Only the machine with the first address creates a cluster. It probes that address too, and
@@ -44,8 +47,10 @@ import java.util.function.Consumer;
 /// - A machine keeps its incarnation only while it stays empty and attempts no join. Between two
 ///   equal rounds, there was thus a moment at which no listed machine belonged to a cluster or was
 ///   about to.
+/// - No cluster is created while a former member is listed, because its disk may only be unmounted.
 /// - The directory is marked as joining, so a later start without the secret creates no cluster.
-/// - The machine never gives up: it keeps waiting while others are down, and repeats a failed join.
+/// - The machine has no time limit: it keeps waiting while others are down, and repeats a failed
+///   join.
 ///
 /// Example: the list is A, B and C. B and C start first, and wait. Then A starts, finds all three
 /// empty, and creates the cluster, which B and C join. Later A loses its disk while C is down. A
@@ -56,41 +61,53 @@ public final class ListedStart {
     private static final int PAUSES_MAX = 10;
     private static final Duration REMINDER = Duration.ofMinutes(1);
 
+    /// Lets the other former members complete a round too, so that all stop with the same error.
+    private static final Duration LINGER = Duration.ofSeconds(3);
+
     private final MachineDirectory directory;
     private final Map<String, String> flags;
     private final SharedConfiguration shared;
+    private final Optional<String> missingData;
     private final Consumer<String> log;
     private String logged = "";
     private long loggedNanos;
     private long joins;
 
+    /// @param missingData the message of the directory's [MembershipRecord], if it has one
     /// @param log receives the steps, and the reasons for waiting
     public ListedStart(
             MachineDirectory directory,
             Map<String, String> flags,
             SharedConfiguration shared,
+            Optional<String> missingData,
             Consumer<String> log) {
         this.directory = directory;
         this.flags = Map.copyOf(flags);
         this.shared = shared;
+        this.missingData = missingData;
         this.log = log;
     }
 
     /// Returns once the directory is a member, which [RunningMachine#start] can then run.
     ///
     /// @throws InvalidArgumentException if the directory or a setting is rejected
+    /// @throws IOException also if this is a former member, and no listed machine has data
     public void run() throws IOException, InterruptedException {
         try (var _ = directory.open()) {
             if (directory.isMember()) {
                 return;
             }
+            missingData.ifPresent(
+                    message -> log.accept("Looking for a member to join: " + message));
             directory.write(MachineDirectory.JOINING, "");
             MachineSettings settings = settings(Map.of("host", awaitOwnHost()));
             FirstStart first = new FirstStart(directory, settings, InstantSource.system());
             try (var _ = WaitingPorts.http(settings)) {
                 while (!directory.isMember()) {
                     Optional<JoinToken> token = awaitCluster(settings);
-                    if (token.isPresent()) {
+                    if (directory.isMember()) {
+                        log.accept("The data has appeared in " + directory.path());
+                    } else if (token.isPresent()) {
                         attemptJoin(first, token.get());
                     } else {
                         log.accept("All listed machines are empty; creating the cluster");
@@ -172,21 +189,15 @@ public final class ListedStart {
 
     /// Responds as empty, and probes the list until there is something to do.
     ///
-    /// @return the cluster to join; empty if this machine may create one
+    /// @return the cluster to join; empty if this machine may create one, or its disk was mounted
+    ///   meanwhile
     private Optional<JoinToken> awaitCluster(MachineSettings settings)
             throws IOException, InterruptedException {
-        MachineProbeResponse self =
-                MachineProbeResponse.newBuilder()
-                        .addAllAddresses(shared.addresses())
-                        .setEmpty(
-                                MachineProbeResponse.Empty.newBuilder()
-                                        .setAddress(SharedConfiguration.entry(settings.address()))
-                                        .setIncarnation(new SecureRandom().nextLong()))
-                        .build();
+        MachineProbeResponse self = newResponse(settings);
         try (Closing port = new Closing()) {
             port.add(WaitingPorts.agent(settings, shared.secret(), self));
             ProbeRound previous = new ProbeRound(List.of());
-            while (true) {
+            while (!directory.isMember()) {
                 ProbeRound round = ProbeRound.run(shared);
                 switch (round.next(self)) {
                     case Step.Join(JoinToken token) -> {
@@ -199,10 +210,24 @@ public final class ListedStart {
                         }
                     }
                     case Step.Wait(String reason) -> pause(reason);
+                    case Step.Stop() -> {
+                        Thread.sleep(LINGER);
+                        throw new IOException(
+                                "no listed machine has data: " + missingData.orElseThrow());
+                    }
                 }
                 previous = round;
             }
+            return Optional.empty();
         }
+    }
+
+    private MachineProbeResponse newResponse(MachineSettings settings) {
+        var response = MachineProbeResponse.newBuilder().addAllAddresses(shared.addresses());
+        (missingData.isPresent() ? response.getFormerBuilder() : response.getEmptyBuilder())
+                .setAddress(SharedConfiguration.entry(settings.address()))
+                .setIncarnation(new SecureRandom().nextLong());
+        return response.build();
     }
 
     private void attemptJoin(FirstStart first, JoinToken token) throws InterruptedException {

@@ -88,6 +88,11 @@ public record MachineDirectory(Path path) {
         path = path.toAbsolutePath().normalize();
     }
 
+    /// The default directory where `/var/lib/kvasir` can be written.
+    public static MachineDirectory ofSystem() {
+        return new MachineDirectory(SYSTEM.resolve("machine"));
+    }
+
     /// The directory that applies without `--data`. The `kvasir` script finds it the same way.
     public static MachineDirectory usual(Map<String, String> environment) {
         String named = environment.getOrDefault(VARIABLE, "");
@@ -100,7 +105,7 @@ public record MachineDirectory(Path path) {
                         ".local/share/kvasir/machine");
         boolean isSystem =
                 !Files.exists(own, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(SYSTEM);
-        return new MachineDirectory(isSystem ? SYSTEM.resolve("machine") : own);
+        return isSystem ? ofSystem() : new MachineDirectory(own);
     }
 
     /// Creates the directory if needed, and locks it.

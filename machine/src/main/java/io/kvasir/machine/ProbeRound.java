@@ -38,6 +38,9 @@ record ProbeRound(List<Result> results) {
         record Join(JoinToken token) implements Step {}
 
         record Wait(String reason) implements Step {}
+
+        /// No listed machine has data, and this one has been a member.
+        record Stop() implements Step {}
     }
 
     static ProbeRound run(SharedConfiguration shared) {
@@ -89,10 +92,14 @@ record ProbeRound(List<Result> results) {
 
     /// @param self this machine's own response
     Step next(MachineProbeResponse self) {
+        String own = (self.hasFormer() ? self.getFormer() : self.getEmpty()).getAddress();
         List<Result> members =
                 results.stream().filter(each -> each.response().hasMember()).toList();
         if (!members.isEmpty()) {
-            return joining(members, self.getEmpty().getAddress());
+            return joining(members, own);
+        }
+        if (self.hasFormer()) {
+            return withoutMembers();
         }
         List<String> obstacles = new ArrayList<>();
         for (Result each : results) {
@@ -104,13 +111,28 @@ record ProbeRound(List<Result> results) {
                             + String.join("; ", obstacles));
         }
         String first = self.getAddresses(0);
-        return first.equals(self.getEmpty().getAddress())
+        return first.equals(own)
                 ? new Step.Create()
                 : new Step.Wait("all machines are empty, so " + first + " will create the cluster");
     }
 
+    /// A machine that does not respond may be a member, which a wiped machine must wait for.
+    private Step withoutMembers() {
+        List<String> silent =
+                results.stream()
+                        .filter(each -> !each.response().hasEmpty() && !each.response().hasFormer())
+                        .map(each -> each.address() + " " + each.failure())
+                        .toList();
+        return silent.isEmpty()
+                ? new Step.Stop()
+                : new Step.Wait("no member responds: " + String.join("; ", silent));
+    }
+
     private static Optional<String> obstacle(Result result, MachineProbeResponse self) {
         MachineProbeResponse response = result.response();
+        if (response.hasFormer()) {
+            return Optional.of("has been a member of a cluster, and lacks its data; see its log");
+        }
         if (!response.hasEmpty()) {
             return Optional.of(result.failure());
         }

@@ -109,6 +109,32 @@ class ListedStartIT {
         assertThat(Stream.of(b, c)).noneMatch(each -> each.directory.isMember());
     }
 
+    @Test
+    void machinesWithoutTheirDisksCreateNoSecondCluster() throws Exception {
+        shared = configuration(SECRET, a, b);
+        a.begin(shared);
+        b.begin(shared);
+        a.awaitMember();
+        b.close();
+        a.record.store();
+        b.record.store();
+        Path disk = Files.move(a.directory.path(), root.resolve("disk"));
+        long cluster = new MachineDirectory(disk).members().getCluster();
+
+        a.begin(shared);
+        b.begin(shared);
+        assertThatThrownBy(a::awaitMember).hasMessageContainingAll("mount its disk", "begin again");
+        b.close();
+        assertThat(Stream.of(a, b)).noneMatch(each -> each.directory.isMember());
+
+        a.begin(shared);
+        a.awaitLog(b.address() + " does not respond");
+        Files.move(a.directory.path(), root.resolve("mount-point"));
+        Files.move(disk, a.directory.path());
+        a.awaitMember();
+        assertThat(a.directory.members().getCluster()).isEqualTo(cluster);
+    }
+
     /// A directory in place of a step's temporary file ends the start there.
     @ParameterizedTest
     @ValueSource(
@@ -159,6 +185,7 @@ class ListedStartIT {
         Files.delete(obstacle);
         long lost = a.directory.members().getCluster();
         a.wipe();
+        DirectoryContent.delete(a.record.state());
         a.begin(shared);
         a.awaitLog(b.address() + " does not respond");
         b.begin(shared);
@@ -311,6 +338,7 @@ class ListedStartIT {
 
     private final class Machine implements AutoCloseable {
         final MachineDirectory directory;
+        final MembershipRecord record;
         final Map<String, String> flags = new HashMap<>(Map.of("bind", "127.0.0.1"));
         final Queue<String> log = new ConcurrentLinkedQueue<>();
         private final Closing running = new Closing();
@@ -318,6 +346,7 @@ class ListedStartIT {
 
         Machine() throws IOException {
             directory = new MachineDirectory(Files.createTempDirectory(root, "machine"));
+            record = new MembershipRecord(root.resolve("state"), directory.path());
             TrialSettings.limitMemory(flags);
             for (Port port : Port.values()) {
                 flags.put(port.setting(), Integer.toString(ports.next()));
@@ -333,7 +362,13 @@ class ListedStartIT {
             log.clear();
             start =
                     new FutureTask<>(() -> {
-                        new ListedStart(directory, flags, configuration, log::add).run();
+                        new ListedStart(
+                                        directory,
+                                        flags,
+                                        configuration,
+                                        record.explainMissingData(),
+                                        log::add)
+                                .run();
                         return true;
                     });
             Thread thread = Thread.ofPlatform().start(start);
@@ -371,8 +406,12 @@ class ListedStartIT {
             }
         }
 
+        /// Leaves the record of a member behind, as `kvasir start` does.
         void wipe() throws IOException {
             close();
+            if (directory.isMember()) {
+                record.store();
+            }
             DirectoryContent.delete(directory.path());
             Files.createDirectory(directory.path());
         }

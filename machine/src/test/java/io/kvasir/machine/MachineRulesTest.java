@@ -55,6 +55,19 @@ class MachineRulesTest {
                 .hasMessageContaining(message);
     }
 
+    @Test
+    void recordsMembershipForEachPathThatLeadsToTheData() throws IOException {
+        Path state = path.resolve("home/state");
+        Path disk = Files.createDirectory(path.toRealPath().resolve("disk"));
+        Path link = Files.createSymbolicLink(path.resolve("link"), disk);
+        new MembershipRecord(state, link).store();
+
+        assertThat(new MembershipRecord(state, disk).explainMissingData()).isPresent();
+        Files.delete(link);
+        assertThat(new MembershipRecord(state, link).explainMissingData()).isPresent();
+        assertThat(new MembershipRecord(state, path.resolve("new")).explainMissingData()).isEmpty();
+    }
+
     /// An `IOException` lets a service manager try again, in case the network is still starting.
     @Test
     void aMemberDoesNotStartWithoutItsAddress() throws Exception {

@@ -33,6 +33,15 @@ class ProbeRoundTest {
     }
 
     @Test
+    void aFormerMemberJoinsButLetsNobodyCreateACluster() {
+        MachineProbeResponse former = C.toBuilder().setFormer(C.getEmpty()).build();
+        assertWaits(round(A, B, former).next(A), "c:1 has been a member");
+        assertThat(round(A, B, former).next(former)).isEqualTo(new Step.Stop());
+        assertWaits(round(A, SILENT, former).next(former), "b:1 does not respond");
+        assertThat(round(A, member(7, LIST), former).next(former)).isInstanceOf(Step.Join.class);
+    }
+
+    @Test
     void waitsIfAnAddressLeadsElsewhere() {
         assertWaits(round(A, B, B).next(A), "c:1 leads to a machine that takes itself for b:1");
         assertWaits(round(A, B, C).next(empty("a:1", 9, LIST)), "another machine than this one");

@@ -14,6 +14,7 @@ import io.kvasir.machine.ListedStart;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.machine.MembershipRecord;
 import io.kvasir.machine.RunningMachine;
 import io.kvasir.machine.TakeOverRestart;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -98,6 +99,8 @@ public final class StartCommand implements Callable<Integer> {
 
     @Unmatched private List<String> others = new ArrayList<>();
 
+    private boolean isRemembered;
+
     public StartCommand(Screen screen) {
         this.screen = screen;
     }
@@ -112,6 +115,12 @@ public final class StartCommand implements Callable<Integer> {
         boolean isListed = isNew && join.isEmpty() && sharedOptions.isGiven();
         Optional<SharedConfiguration> shared =
                 isListed ? Optional.of(sharedOptions.read()) : Optional.empty();
+        boolean isFounder = isNew && join.isEmpty() && !isListed;
+        Optional<String> missingData = isNew ? missingData(directory) : Optional.empty();
+        if (isFounder && missingData.isPresent()) {
+            // As an IOException, it lets a service manager try again until the disk is mounted.
+            throw new IOException(missingData.get());
+        }
         if (data != null && !usual.linkTo(directory)) {
             screen.warn(
                     "other commands and later starts need: export "
@@ -123,13 +132,15 @@ public final class StartCommand implements Callable<Integer> {
         ProcessEnd.watchThreads();
         if (shared.isPresent()) {
             Logger log = LoggerFactory.getLogger(ListedStart.class);
-            new ListedStart(directory, flags, shared.get(), log::info).run();
+            new ListedStart(directory, flags, shared.get(), missingData, log::info).run();
         }
         if (sharedOptions.isGiven()) {
             // An empty host would restore the detected one, instead of that from the list.
             flags.remove("host", "");
         }
-        boolean isFounder = isNew && join.isEmpty() && !isListed;
+        if (directory.isMember()) {
+            remember(directory);
+        }
         TakeOverRestart.prepare(directory);
         while (serve(RunningMachine.start(directory, flags, join), directory, isFounder)) {
             isFounder = false;
@@ -138,12 +149,42 @@ public final class StartCommand implements Callable<Integer> {
         return 0;
     }
 
+    private static MembershipRecord record(MachineDirectory directory) {
+        return new MembershipRecord(MembershipRecord.usualState(System.getenv()), directory.path());
+    }
+
+    /// The mount point of a missing disk may not be writable, which changes the default directory.
+    private Optional<String> missingData(MachineDirectory directory) throws IOException {
+        Optional<String> own = record(directory).explainMissingData();
+        boolean isDefault =
+                data == null
+                        && System.getenv().getOrDefault(MachineDirectory.VARIABLE, "").isEmpty();
+        return own.isEmpty() && isDefault
+                ? record(MachineDirectory.ofSystem()).explainMissingData()
+                : own;
+    }
+
+    /// A member must start even if there is no place for the record, as in a read-only container.
+    private void remember(MachineDirectory directory) {
+        try {
+            record(directory).store();
+        } catch (IOException e) {
+            screen.warn(
+                    "cannot record this machine's membership (%s), so without its disk it would look new; set %s to a writable directory on another disk"
+                            .formatted(ProcessEnd.reason(e), MembershipRecord.VARIABLE));
+        }
+        isRemembered = true;
+    }
+
     /// @return whether the machine has stopped only for a take-over, and must start again
     private boolean serve(RunningMachine machine, MachineDirectory directory, boolean isFounder)
             throws InterruptedException {
         try (var _ = new ShutdownHook(machine::requestStop);
                 machine;
                 var takeOver = new TakeOverRestart(directory, machine::requestStop)) {
+            if (!isRemembered) {
+                remember(directory);
+            }
             if (machine.awaitReady()) {
                 greet(machine.id(), directory, isFounder);
                 checkShared(directory);

@@ -8,6 +8,7 @@ import io.kvasir.launcher.Build;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.machine.MembershipRecord;
 import io.kvasir.runtime.lifecycle.Polling;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
@@ -114,6 +115,7 @@ final class LoopbackMachine implements AutoCloseable {
         words.addAll(List.of(command.replaceFirst("^kvasir ", "").split(" ")));
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().remove("KVASIR_ENDPOINT");
+        builder.environment().remove(MembershipRecord.VARIABLE);
         builder.environment().put(MachineDirectory.VARIABLE, directory.path().toString());
         builder.environment().put("HOME", home.toString());
         builder.environment().put("XDG_CONFIG_HOME", home.toString());

@@ -198,6 +198,7 @@ public final class ServerProcess {
         builder.environment().putAll(launch.environment());
         if (isMachine()) {
             builder.environment().put("KVASIR_DATA", data().toString());
+            builder.environment().put("KVASIR_STATE", directory.resolve("state").toString());
         }
         return builder.start().pid();
     }
