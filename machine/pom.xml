@@ -26,5 +26,6 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -49,6 +49,7 @@ class ArchitectureTest {
         "io.kvasir.control.health..",
         "io.kvasir.routing.transaction",
         "io.kvasir.jobs.schedule",
+        "io.kvasir.machine.takeover",
     };
 
     private static final String[] EFFECTS = {

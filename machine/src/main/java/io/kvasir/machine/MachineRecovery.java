@@ -4,11 +4,13 @@ import io.kvasir.control.log.StoredState;
 import io.kvasir.control.state.Registry;
 import io.kvasir.files.DurableFiles;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.StoredRegistry;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.MachineStatus;
+import io.kvasir.router.app.Router;
 import io.kvasir.runtime.tls.MemberTls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,12 +82,16 @@ public record MachineRecovery(
     static void takeOver(MachineDirectory directory, List<String> lost, Consumer<String> warnings)
             throws IOException {
         try (var _ = directory.open()) {
-            Survivors survivors = Survivors.find(directory);
-            survivors.requireSilent(lost);
-            if (survivors.recovered().isPresent()) {
-                throw new InvalidArgumentException(
-                        survivors.recovered().get()
-                                + " has taken over meanwhile; repeat the command to follow it");
+            Survivors first = Survivors.find(directory);
+            // One slow response must not end the command. Calling again every time would prolong
+            // this machine's silence.
+            Survivors survivors =
+                    first.rollCall().obstacleToSucceeding(lost).isEmpty()
+                            ? first
+                            : Survivors.find(directory);
+            Optional<String> obstacle = survivors.rollCall().obstacleToSucceeding(lost);
+            if (obstacle.isPresent()) {
+                throw new InvalidArgumentException(obstacle.get());
             }
             Machine self = directory.self();
             setAside(directory.controlPlane(self.getAppointment()));
@@ -125,6 +131,12 @@ public record MachineRecovery(
                         Stream.of(directory.file(MachineDirectory.MAP)),
                         withTables(directory, warnings).stream())
                 .toList();
+    }
+
+    /// The router's copy of the cluster's users, settings and secrets.
+    public static ClusterConfig config(MachineDirectory directory) throws IOException {
+        return Router.storedConfig(directory.file(MachineDirectory.MAP))
+                .orElse(ClusterConfig.getDefaultInstance());
     }
 
     private static Members recovered(Members stored, String id, MemberTls tls) {

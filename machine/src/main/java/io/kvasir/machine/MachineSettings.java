@@ -351,6 +351,11 @@ public final class MachineSettings {
                         directory.node()));
     }
 
+    /// The value of the setting `archives`, unless the cluster overrides it.
+    public List<String> archives(Map<String, String> shared) {
+        return RouterConfig.from(router("machine").overriddenBy(shared)).jobs().archives();
+    }
+
     Settings router(String id) {
         return server(
                 id,

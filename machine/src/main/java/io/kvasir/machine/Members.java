@@ -76,8 +76,8 @@ record Members(MemberList list) {
         }
     }
 
-    /// The appointed machines whose control planes respond, but are in no responder's Raft group.
-    List<String> withoutVote(MemberTls tls) {
+    /// The voters that each responding control plane knows, by its machine.
+    Map<String, List<String>> groups(MemberTls tls) {
         Map<String, CompletableFuture<Optional<IdentifyResponse>>> calls = new LinkedHashMap<>();
         for (Machine each : controlPlanes()) {
             calls.put(
@@ -85,14 +85,15 @@ record Members(MemberList list) {
                     CompletableFuture.supplyAsync(
                             () -> identifyControlPlane(each, tls), Thread::startVirtualThread));
         }
-        List<String> voters =
-                calls.values().stream()
-                        .flatMap(call -> call.join().stream())
-                        .flatMap(each -> each.getMembersList().stream())
-                        .map(each -> ReplicaId.parse(each).node().value())
-                        .toList();
-        calls.values().removeIf(call -> call.join().isEmpty());
-        return calls.keySet().stream().filter(id -> !voters.contains(id)).toList();
+        Map<String, List<String>> groups = new LinkedHashMap<>();
+        calls.forEach((id, call) -> call.join().ifPresent(each -> groups.put(id, voters(each))));
+        return groups;
+    }
+
+    private static List<String> voters(IdentifyResponse controlPlane) {
+        return controlPlane.getMembersList().stream()
+                .map(each -> ReplicaId.parse(each).node().value())
+                .toList();
     }
 
     private static Optional<IdentifyResponse> identifyControlPlane(Machine machine, MemberTls tls) {

@@ -33,6 +33,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,7 @@ public final class RunningMachine implements AutoCloseable {
     private final InProcessPort inProcess;
     private final MachinePages pages;
     private final Agent agent;
+    private final LeaderContact contact;
     private final CountDownLatch registered = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -97,6 +99,7 @@ public final class RunningMachine implements AutoCloseable {
         this.settings = settings;
         this.parts = parts;
         id = directory.self().getId();
+        contact = new LeaderContact(directory);
         tls = new MemberTls(parts.add(TlsMaterial.loadIgnoringDates(directory.tls())));
         inProcess = new InProcessPort(parts.add(NetworkThreads.start()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -136,7 +139,9 @@ public final class RunningMachine implements AutoCloseable {
     private void run() {
         try {
             do {
-                if (agent.refresh()) {
+                boolean hasLeader = agent.refresh();
+                contact.update(hasLeader, Instant.now());
+                if (hasLeader) {
                     registered.countDown();
                 }
                 Optional<Machine> self = agent.self();

@@ -1,21 +1,18 @@
 package io.kvasir.machine;
 
+import io.kvasir.machine.takeover.RollCall;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.tls.MemberTls;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// A roll call of a machine's peers, for a take-over. It changes no file, and needs neither a
 /// control plane nor a running machine.
@@ -29,26 +26,15 @@ public final class Survivors {
 
     private final Map<String, Members> responses = new LinkedHashMap<>();
     private final List<String> alive;
-    private final BooleanSupplier hasLeader;
-    private final Supplier<List<String>> withoutVote;
 
     /// @param responses the lists of the peers that have responded, by id
     /// @param alive the peers that have proved their keys, whether or not they accept this one's
-    /// @param hasLeader whether the known list's control plane has a leader; may take seconds
-    /// @param withoutVote the appointed machines that are known to have no vote; may take seconds
     public Survivors(
-            Machine self,
-            MemberList known,
-            Map<String, MemberList> responses,
-            List<String> alive,
-            BooleanSupplier hasLeader,
-            Supplier<List<String>> withoutVote) {
+            Machine self, MemberList known, Map<String, MemberList> responses, List<String> alive) {
         this.self = self;
         this.known = new Members(known);
         responses.forEach((id, list) -> this.responses.put(id, new Members(list)));
         this.alive = List.copyOf(alive);
-        this.hasLeader = hasLeader;
-        this.withoutVote = withoutVote;
     }
 
     /// Like [#find], but calls a silent member several times. The first TLS handshake of a process
@@ -106,22 +92,7 @@ public final class Survivors {
         Map<String, MemberList> responses = new LinkedHashMap<>();
         calls.forEach((id, call) -> call.join().ifPresent(each -> responses.put(id, each.list())));
         probes.values().removeIf(probe -> !probe.join());
-        return new Survivors(
-                self,
-                known.list(),
-                responses,
-                List.copyOf(probes.keySet()),
-                () -> withTls(directory, known, known::hasLeader),
-                () -> withTls(directory, known, known::withoutVote));
-    }
-
-    private static <R> R withTls(
-            MachineDirectory directory, Members known, Function<MemberTls, R> call) {
-        try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
-            MemberTls tls = new MemberTls(material);
-            tls.admit(known.keys());
-            return call.apply(tls);
-        }
+        return new Survivors(self, known.list(), responses, List.copyOf(probes.keySet()));
     }
 
     private static Optional<Members> ask(Machine peer, MemberTls tls, int attempts) {
@@ -134,29 +105,33 @@ public final class Survivors {
                 || (attempts > 1 && isAlive(peer, attempts - 1));
     }
 
-    public String self() {
-        return self.getId();
-    }
-
     Members known() {
         return known;
     }
 
-    /// The number that identifies this machine's control plane, and that each recovery changes.
-    public long recovery() {
-        return known.list().getRecovery();
+    /// Opens calls to the control plane that these members know.
+    public MemberCalls calls(MachineDirectory directory) {
+        return new MemberCalls(directory, known);
     }
 
-    public List<Machine> members() {
-        return known.current();
-    }
-
-    /// The peers that have not given their list. Only those that pass [#requireSilent] may be lost.
-    public List<String> silent() {
-        return members().stream()
-                .map(Machine::getId)
-                .filter(id -> !id.equals(self.getId()) && !responses.containsKey(id))
-                .toList();
+    public RollCall rollCall() {
+        List<String> peers =
+                known.current().stream()
+                        .map(Machine::getId)
+                        .filter(id -> !id.equals(self.getId()))
+                        .toList();
+        return new RollCall(
+                self.getId(),
+                known.list().getRecovery(),
+                known.current(),
+                known.list().getMachinesList().stream().map(Machine::getId).toList(),
+                peers.stream().filter(id -> !responses.containsKey(id)).toList(),
+                peers.stream()
+                        .filter(id -> responses.containsKey(id) || alive.contains(id))
+                        .toList(),
+                recovered(),
+                revoked(),
+                behind());
     }
 
     /// A member that was off while this machine joined rejects its key. Giving that member up would
@@ -188,24 +163,7 @@ public final class Survivors {
         });
     }
 
-    /// @throws InvalidArgumentException if one of these machines has responded, even with a
-    ///   rejection
-    public void requireSilent(Collection<String> lost) {
-        List<String> back =
-                lost.stream()
-                        .filter(id -> responses.containsKey(id) || alive.contains(id))
-                        .toList();
-        if (!back.isEmpty()) {
-            throw new InvalidArgumentException(
-                    "the take-over is canceled, because there is a response from "
-                            + String.join(", ", back)
-                            + "; see `kvasir cluster health`");
-        }
-    }
-
-    /// A peer that has a recovered control plane, which this machine does not follow yet. That is
-    /// its voter if that has responded, and otherwise a peer that follows it.
-    public Optional<String> recovered() {
+    private Optional<String> recovered() {
         return responses.entrySet().stream()
                 .filter(each -> known.isContestedBy(each.getValue()))
                 .min(Comparator.comparing(each -> !isVoter(each.getKey(), each.getValue())))
@@ -216,44 +174,17 @@ public final class Survivors {
         return list.controlPlanes().stream().anyMatch(each -> each.getId().equals(id));
     }
 
-    /// The peers that still have the control plane from before this machine's recovery.
-    public List<String> behind() {
+    private List<String> behind() {
         return responses.keySet().stream()
                 .filter(id -> !known.isRelatedTo(responses.getOrDefault(id, known)))
                 .toList();
     }
 
-    /// The members whose keys the [#recovered] control plane has revoked.
-    public List<String> revoked() {
+    private List<String> revoked() {
         Members list = recovered().map(responses::get).orElse(known);
-        return members().stream()
+        return known.current().stream()
                 .filter(each -> list.withKey(each.getKey()).isEmpty())
                 .map(Machine::getId)
                 .toList();
-    }
-
-    /// Whether the control plane cannot get a quorum without these machines, and has no leader.
-    public boolean isControlPlaneLost(Collection<String> lost) {
-        List<String> appointed = known.controlPlanes().stream().map(Machine::getId).toList();
-        long gone = appointed.stream().filter(lost::contains).count();
-        // An appointment precedes the vote, so the survivors may be unable to elect anybody.
-        return gone > 0
-                && (2 * gone >= appointed.size()
-                        || 2 * gone >= appointed.size() - withoutVote.get().size())
-                && !hasLeader.getAsBoolean();
-    }
-
-    /// Whether the machine has the control plane's state, and with it the authority's key.
-    public boolean hasAuthority(Machine machine) {
-        return machine.getAppointment() > 0 && !withoutVote.get().contains(machine.getId());
-    }
-
-    /// The survivor that is to run the new control plane. All survivors choose the same, so two
-    /// operators cannot create two. One that ran a control plane has the authority's key.
-    public Machine successor(Collection<String> lost) {
-        return members().stream()
-                .filter(each -> !lost.contains(each.getId()))
-                .min(Comparator.comparing(each -> each.getAppointment() == 0))
-                .orElseThrow();
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.kvasir.files.DurableFiles;
+import io.kvasir.machine.takeover.TakeOverRequest;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The file through which `kvasir machine take-over` asks its machine for a new control plane, and
 /// in which it remembers the lost machines until it has finished.
@@ -42,33 +44,10 @@ public final class TakeOverFile implements AutoCloseable {
     private static final int BYTES_MAX = 64 << 10;
     private static final Duration FRESH_MAX = Duration.ofDays(1);
 
-    /// The file's lines, in this order.
-    ///
-    /// @param recovery that of the member list which is to be replaced
-    /// @param followed a survivor that runs the new control plane; empty to run it here
-    /// @param failure the reason why the machine has rejected the request
-    public record Request(
-            long recovery, List<String> lost, Optional<String> followed, Optional<String> failure) {
-
-        private static Optional<Request> parse(FileChannel channel) throws IOException {
-            ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
-            channel.read(bytes, 0);
-            String[] lines = UTF_8.decode(bytes.flip()).toString().split("\n", 4);
-            if (lines.length < 4 || !lines[0].matches("[0-9a-f]{1,16}")) {
-                return Optional.empty();
-            }
-            return Optional.of(
-                    new Request(
-                            Long.parseUnsignedLong(lines[0], 16),
-                            lines[1].isEmpty() ? List.of() : List.of(lines[1].split(" ")),
-                            Optional.of(lines[2]).filter(id -> !id.isEmpty()),
-                            Optional.of(lines[3]).filter(text -> !text.isEmpty())));
-        }
-    }
-
     private final MachineDirectory directory;
     private final FileChannel channel;
     private boolean hasWritten;
+    private @Nullable FileLock validity;
 
     private TakeOverFile(MachineDirectory directory, FileChannel channel) {
         this.directory = directory;
@@ -90,9 +69,10 @@ public final class TakeOverFile implements AutoCloseable {
     }
 
     /// The request of a command that has not finished, for a process without the lock.
-    public static Optional<Request> unfinished(MachineDirectory directory) throws IOException {
+    public static Optional<TakeOverRequest> unfinished(MachineDirectory directory)
+            throws IOException {
         try (FileChannel channel = FileChannel.open(directory.file(NAME))) {
-            return Request.parse(channel);
+            return parse(channel);
         } catch (NoSuchFileException none) {
             return Optional.empty();
         }
@@ -110,13 +90,13 @@ public final class TakeOverFile implements AutoCloseable {
     }
 
     /// The request for which a command is waiting now.
-    static Optional<Request> pending(MachineDirectory directory) {
+    static Optional<TakeOverRequest> pending(MachineDirectory directory) {
         if (!directory.has(NAME)) {
             return Optional.empty();
         }
         try (FileChannel channel = FileChannel.open(directory.file(NAME))) {
             return isValid(channel)
-                    ? Request.parse(channel)
+                    ? parse(channel)
                             .filter(each -> each.failure().isEmpty())
                             .filter(each -> each.recovery() == directory.members().getRecovery())
                     : Optional.empty();
@@ -137,8 +117,29 @@ public final class TakeOverFile implements AutoCloseable {
         Files.writeString(directory.file(NAME), reason + "\n", APPEND);
     }
 
-    public Optional<Request> read() throws IOException {
-        return Request.parse(channel);
+    /// The file has one line for each component of the request.
+    private static Optional<TakeOverRequest> parse(FileChannel channel) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
+        channel.read(bytes, 0);
+        String[] lines = UTF_8.decode(bytes.flip()).toString().split("\n", 4);
+        if (lines.length < 4 || !lines[0].matches("[0-9a-f]{1,16}")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new TakeOverRequest(
+                        Long.parseUnsignedLong(lines[0], 16),
+                        lines[1].isEmpty() ? List.of() : List.of(lines[1].split(" ")),
+                        Optional.of(lines[2]).filter(id -> !id.isEmpty()),
+                        Optional.of(lines[3]).filter(text -> !text.isEmpty())));
+    }
+
+    /// The request, if this command has stored it.
+    public Optional<TakeOverRequest> own() throws IOException {
+        return hasWritten ? read() : Optional.empty();
+    }
+
+    public Optional<TakeOverRequest> read() throws IOException {
+        return parse(channel);
     }
 
     /// Stores a request, which is not valid yet.
@@ -158,9 +159,14 @@ public final class TakeOverFile implements AutoCloseable {
         hasWritten = true;
     }
 
-    /// Makes the stored request valid, until the result is closed.
-    public FileLock submit() throws IOException {
-        return channel.lock(REQUEST_BYTE, 1, false);
+    /// The machine acts on the stored request only while it is valid.
+    public void setValid(boolean isValid) throws IOException {
+        if (isValid && validity == null) {
+            validity = channel.lock(REQUEST_BYTE, 1, false);
+        } else if (!isValid && validity != null) {
+            validity.release();
+            validity = null;
+        }
     }
 
     /// Records that no take-over is in progress.

@@ -1,5 +1,6 @@
 package io.kvasir.machine;
 
+import io.kvasir.machine.takeover.TakeOverRequest;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import java.io.IOException;
@@ -50,7 +51,7 @@ public final class TakeOverRestart implements AutoCloseable {
             return;
         }
         MachineRecovery.finishInterrupted(directory);
-        Optional<TakeOverFile.Request> request = TakeOverFile.pending(directory);
+        Optional<TakeOverRequest> request = TakeOverFile.pending(directory);
         if (request.isEmpty()) {
             return;
         }

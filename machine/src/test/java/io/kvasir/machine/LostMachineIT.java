@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.machine.takeover.TakeOverRequest;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
@@ -94,12 +95,11 @@ class LostMachineIT {
         }
     }
 
-    private static TakeOverFile.Request request(MachineDirectory directory) throws IOException {
+    private static TakeOverRequest request(MachineDirectory directory) throws IOException {
         try (TakeOverFile file = TakeOverFile.lock(directory)) {
             file.write(LOST, Optional.empty());
-            try (var _ = file.submit()) {
-                TakeOverRestart.prepare(directory);
-            }
+            file.setValid(true);
+            TakeOverRestart.prepare(directory);
             return file.read().orElseThrow();
         }
     }

@@ -12,6 +12,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.machine.takeover.TakeOverRequest;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -76,14 +78,15 @@ class PeerCallsTest {
                         null)) {
             Survivors found = Survivors.findWithRetries(self);
             assertThatThrownBy(found::requireAccepted).hasMessageContaining("key: machine-2");
-            assertThatThrownBy(() -> found.requireSilent(lost))
-                    .hasMessageContaining("a response from machine-2");
+            assertThat(found.rollCall().obstacleToSucceeding(lost).orElseThrow())
+                    .contains("a response from machine-2");
         }
-        Survivors.find(self).requireSilent(lost);
+        assertThat(Survivors.find(self).rollCall().obstacleToSucceeding(lost)).isEmpty();
+        assertThat(Survivors.find(self).rollCall().obstacleToSucceeding(List.of())).isPresent();
     }
 
     @Test
-    void onlyARespondingControlPlaneOutsideTheGroupHasNoVote() throws Exception {
+    void onlyRespondingControlPlanesReportTheirVoters() throws Exception {
         MachineDirectory stopped = founded("stopped");
         MachineDirectory voter = founded("voter");
         MachineDirectory waiting = founded("waiting");
@@ -95,8 +98,10 @@ class PeerCallsTest {
         MemberTls tls = tls(stopped);
         tls.admit(members.keys());
 
-        await().untilAsserted(
-                        () -> assertThat(members.withoutVote(tls)).containsExactly("machine-3"));
+        await().untilAsserted(() ->
+                assertThat(members.groups(tls))
+                        .isEqualTo(
+                                Map.of("machine-2", List.of("machine-2"), "machine-3", List.of())));
     }
 
     @Test
@@ -147,7 +152,7 @@ class PeerCallsTest {
         FileTime old = FileTime.from(Instant.now().minus(Duration.ofHours(25)));
         try (TakeOverFile waiting = TakeOverFile.lock(directory)) {
             waiting.write(List.of("machine-2"), Optional.empty());
-            Optional<TakeOverFile.Request> stored = waiting.read();
+            Optional<TakeOverRequest> stored = waiting.read();
             Files.setLastModifiedTime(directory.file(TakeOverFile.NAME), old);
             waiting.touch();
             assertThat(TakeOverFile.isOutdated(directory, Instant.now())).isFalse();

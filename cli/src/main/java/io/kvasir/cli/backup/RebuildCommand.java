@@ -65,8 +65,8 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class RebuildCommand implements Callable<Integer> {
-    /// A running cluster writes to its archive about every 30 seconds.
-    private static final int WATCH_SECONDS = 40;
+    /// Longer than the gap between the heartbeats of a running cluster.
+    private static final int WATCH_SECONDS = 60;
 
     /// Longer than a plausible difference of clocks.
     private static final Duration SILENT_FOR_SURE = Duration.ofDays(1);
@@ -349,7 +349,7 @@ public final class RebuildCommand implements Callable<Integer> {
                 .setRebuild(
                         Rebuild.newBuilder()
                                 .setSourceCluster(source.id().value())
-                                .setSourceWrittenAtMs(source.archived().getWrittenAtMs())
+                                .setSourceWrittenAtMs(source.lastSeenMs())
                                 .setIsCopy(isCopy)
                                 .setAtCommon(atCommon)
                                 .setLacksData(source.unfinishedFrom().isPresent()));
@@ -359,7 +359,7 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     private void requireStopped(ArchivedCluster source) throws IOException, InterruptedException {
-        Instant lastSeen = Instant.ofEpochMilli(source.archived().getWrittenAtMs());
+        Instant lastSeen = Instant.ofEpochMilli(source.lastSeenMs());
         if (lastSeen.plus(SILENT_FOR_SURE).isBefore(Instant.now())) {
             return;
         }

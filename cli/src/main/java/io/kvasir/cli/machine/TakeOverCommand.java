@@ -2,26 +2,43 @@ package io.kvasir.cli.machine;
 
 import io.grpc.Deadline;
 import io.kvasir.cli.cluster.SurvivingMaps;
-import io.kvasir.cli.machine.TakeOverPlan.Fate;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.machine.LeaderContact;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineRecovery;
+import io.kvasir.machine.MemberCalls;
 import io.kvasir.machine.Survivors;
 import io.kvasir.machine.TakeOverFile;
+import io.kvasir.machine.takeover.Consent;
+import io.kvasir.machine.takeover.Evidence;
+import io.kvasir.machine.takeover.Preview;
+import io.kvasir.machine.takeover.Quorums;
+import io.kvasir.machine.takeover.RollCall;
+import io.kvasir.machine.takeover.TakeOverPlan;
+import io.kvasir.machine.takeover.TakeOverRequest;
+import io.kvasir.machine.takeover.TakeOverSteps;
+import io.kvasir.machine.takeover.UsersCopy;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.runtime.file.DirectoryLock;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,6 +72,17 @@ public final class TakeOverCommand implements Callable<Integer> {
     private boolean force;
 
     @Option(
+            names = "--accept-old-users",
+            description = "Continue with users that may be outdated, which revives removed keys.")
+    private boolean acceptOldUsers;
+
+    @Option(
+            names = "--ignore-archive",
+            description =
+                    "Continue although the archive is unreadable, or names a machine that this one does not know.")
+    private boolean ignoreArchive;
+
+    @Option(
             names = "--lost",
             paramLabel = "ID",
             description = "A survivor that has been lost since an unfinished attempt.")
@@ -82,12 +110,21 @@ public final class TakeOverCommand implements Callable<Integer> {
         MachineDirectory directory = MachineDirectory.usual(System.getenv());
         // Fails unless this is a member's directory, before a file is created in it.
         var _ = directory.self();
+        MapUpdate map =
+                SurvivingMaps.readable(MachineRecovery.maps(directory, screen::warn), screen::warn);
+        ClusterConfig config = MachineRecovery.config(directory);
+        Stored stored =
+                new Stored(
+                        directory,
+                        map,
+                        UsersCopy.of(config.getUsers()),
+                        new SurvivorArchive(directory, config, map.getCluster(), screen::warn));
         if (!apply) {
-            preview(plan(directory, TakeOverFile.unfinished(directory)));
+            preview(plan(stored, TakeOverFile.unfinished(directory)));
             return 0;
         }
         try (TakeOverFile file = TakeOverFile.lock(directory)) {
-            return apply(directory, file);
+            return apply(stored, file);
         } catch (TimeoutException e) {
             screen.err()
                     .println(
@@ -96,15 +133,43 @@ public final class TakeOverCommand implements Callable<Integer> {
         }
     }
 
-    private TakeOverPlan plan(MachineDirectory directory, Optional<TakeOverFile.Request> unfinished)
-            throws IOException {
+    /// The survivor's files.
+    private record Stored(
+            MachineDirectory directory, MapUpdate map, UsersCopy users, SurvivorArchive archive) {}
+
+    private TakeOverPlan plan(Stored stored, Optional<TakeOverRequest> unfinished)
+            throws IOException, InterruptedException {
+        MachineDirectory directory = stored.directory();
+        Survivors survivors = Survivors.findWithRetries(directory);
+        survivors.requireAccepted();
+        RollCall peers = survivors.rollCall();
+        boolean isOutdated = TakeOverFile.isOutdated(directory, Instant.now());
+        Quorums quorums;
+        try (MemberCalls calls = survivors.calls(directory)) {
+            quorums = calls.quorums(peers, unfinished.isEmpty() || isOutdated);
+        }
+        Optional<Duration> withoutLeader =
+                LeaderContact.last(directory)
+                        .filter(_ -> DirectoryLock.isTaken(directory.path()))
+                        .map(last -> Duration.between(last, Instant.now()));
+        Evidence evidence = new Evidence(stored.users(), withoutLeader, stored.archive().read());
         return TakeOverPlan.of(
-                Survivors.findWithRetries(directory),
+                new TakeOverPlan.Findings(peers, quorums, stored.map(), evidence),
                 unfinished,
-                TakeOverFile.isOutdated(directory, Instant.now()),
-                alsoLost,
-                SurvivingMaps.readable(
-                        MachineRecovery.maps(directory, screen::warn), screen::warn));
+                isOutdated,
+                alsoLost);
+    }
+
+    private Set<Consent> consents() {
+        return Stream.of(Consent.values())
+                .filter(each ->
+                        switch (each) {
+                            case EMPTY_PARTITIONS -> allowEmpty;
+                            case TABLE_RISKS -> force;
+                            case OLD_USERS -> acceptOldUsers;
+                            case ARCHIVE_DOUBTS -> ignoreArchive;
+                        })
+                .collect(Collectors.toSet());
     }
 
     private void preview(TakeOverPlan plan) {
@@ -112,7 +177,9 @@ public final class TakeOverCommand implements Callable<Integer> {
             screen.out().println(needless(plan));
             return;
         }
-        plan.print(screen.out());
+        Preview.of(plan).forEach(screen.out()::println);
+        Map<Consent, String> objections = plan.objections();
+        objections.values().forEach(screen.out()::println);
         screen.out()
                 .printf(
 """
@@ -123,7 +190,9 @@ If they are gone for good, make sure that they are off, and run%s:
                         plan.successor().isPresent() && plan.survivors().size() > 1
                                 ? " on every survivor"
                                 : "",
-                        plan.partitions(Fate.EMPTIED).isEmpty() ? "" : " --allow-empty",
+                        objections.keySet().stream()
+                                .map(each -> " " + each.flag())
+                                .collect(Collectors.joining()),
                         alsoLost.stream().map(id -> " --lost " + id).collect(Collectors.joining()));
     }
 
@@ -135,25 +204,30 @@ If they are gone for good, make sure that they are off, and run%s:
                         + "; start this machine if it is stopped, and see `kvasir cluster health`";
     }
 
-    private int apply(MachineDirectory directory, TakeOverFile file)
+    private int apply(Stored stored, TakeOverFile file)
             throws IOException, InterruptedException, TimeoutException {
-        TakeOverPlan plan = plan(directory, file.read());
+        TakeOverPlan plan = plan(stored, file.read());
         if (!plan.isNeeded()) {
             file.clear();
             screen.err().println(needless(plan));
             // A sole member is what a finished take-over leaves, so repeating that succeeds.
-            return plan.members().size() == 1 ? 0 : 1;
+            return plan.peers().members().size() == 1 ? 0 : 1;
         }
-        plan.print(screen.out());
-        if (!allowEmpty && !plan.partitions(Fate.EMPTIED).isEmpty()) {
-            screen.err().println("nothing was changed. " + TakeOver.ALLOW_EMPTY);
+        Preview.of(plan).forEach(screen.out()::println);
+        Map<Consent, String> objections = plan.objections();
+        objections.keySet().removeAll(consents());
+        if (!objections.isEmpty()) {
+            screen.err().println("nothing was changed. " + String.join(". ", objections.values()));
             return 1;
         }
         if (!confirmation.isGiven(screen, "Are the lost machines off, and gone for good?")) {
             return 1;
         }
-        Deadline end = Deadline.after(seconds, TimeUnit.SECONDS);
-        new TakeOver(screen, directory, file, plan, end, allowEmpty, force).run();
+        TakeOverSteps steps = new TakeOverSteps(plan, consents());
+        try (TakeOver takeOver =
+                new TakeOver(screen, stored.directory(), file, stored.archive(), steps)) {
+            takeOver.run(Deadline.after(seconds, TimeUnit.SECONDS));
+        }
         screen.out()
                 .print(
 """

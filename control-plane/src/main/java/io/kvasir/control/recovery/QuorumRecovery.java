@@ -169,12 +169,16 @@ public final class QuorumRecovery {
         return members(entry).stream()
                 .filter(each ->
                         snapshot.health(each.node()) == NodeHealth.DEAD
-                                || snapshot.isLost(each)
-                                || snapshot.isCorrupt(entry.id(), each)
-                                || isDamaged(entry, each)
-                                || isEmpty(entry, each)
-                                || awaitsDamagedParent(entry, each))
+                                || isUnusable(entry, each)
+                                || isEmpty(entry, each))
                 .toList();
+    }
+
+    private boolean isUnusable(PartitionEntry entry, ReplicaId member) {
+        return snapshot.isLost(member)
+                || snapshot.isCorrupt(entry.id(), member)
+                || isDamaged(entry, member)
+                || awaitsDamagedParent(entry, member);
     }
 
     private boolean isDamaged(PartitionEntry entry, ReplicaId member) {
@@ -210,6 +214,8 @@ public final class QuorumRecovery {
                 PartitionRecovery.newBuilder()
                         .setPartition(entry.id().value())
                         .setSurveying(candidates.stream().anyMatch(Survivor::isSurveying))
+                        .setUnusableReplicas(
+                                lost(entry).stream().anyMatch(each -> isUnusable(entry, each)))
                         .addAllTables(snapshot.state().tablesIn(entry.range()));
         lost(entry).forEach(each -> description.addLostNodes(each.node().value()));
         best.ifPresent(each ->

@@ -67,6 +67,7 @@ final class JobServices {
 
     private final RoutingCore core;
     private final Jobs jobs;
+    private final String name;
     private final MeterRegistry registry;
     private final Backups backups;
     private final Transfers transfers;
@@ -96,6 +97,7 @@ final class JobServices {
             Closing parts) {
         DataPlane data = Router.guarded(config, cache.data());
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
+        name = config.name();
         this.registry = registry;
         this.core = core;
         jobs =
@@ -193,7 +195,7 @@ final class JobServices {
         if (!runsArchiveJobs) {
             runsArchiveJobs = true;
             Set<String> others = runner.kinds();
-            backups.start(runner);
+            backups.start(runner, name);
             transfers.register(runner);
             Set<String> onArchives = Set.copyOf(Sets.difference(runner.kinds(), others));
             runner.takeOnly(job -> !onArchives.contains(job.kind()) || backups.allows(job));

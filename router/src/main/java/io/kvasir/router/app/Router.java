@@ -10,6 +10,7 @@ import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.cache.ChangeLists;
 import io.kvasir.partiql.StatementService;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.Principals;
@@ -582,6 +583,11 @@ public final class Router implements AutoCloseable {
                 .map(copy -> copy.getUsers().getText())
                 .filter(text -> !text.isEmpty())
                 .map(Users::parse);
+    }
+
+    /// Reads that copy whole.
+    public static Optional<ClusterConfig> storedConfig(Path mapCache) throws IOException {
+        return RouterClusterConfig.file(mapCache).read();
     }
 
     /// Reads the shared settings in that copy.

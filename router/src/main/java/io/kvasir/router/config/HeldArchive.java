@@ -41,7 +41,7 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
         this.cluster = cluster;
     }
 
-    static HeldBackupSetup parse(Map<String, ByteString> secrets) {
+    public static HeldBackupSetup parse(Map<String, ByteString> secrets) {
         try {
             return HeldBackupSetup.parseFrom(
                     secrets.getOrDefault(ClusterSecrets.BACKUP, ByteString.EMPTY));

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// - `successor-CLUSTER` names a cluster that was rebuilt from this one.
 /// - `moved-REVISION` says that the cluster left this location when its setup had that revision. It
 ///   has no effect in a copy to which the cluster has written a later setup.
+/// - `beat-…` are the [Heartbeats].
 ///
 /// Stores have no conditional writes, so two routers can claim one number for different keys. Each
 /// lists the marks again after its claim, and withdraws it if it sees the other. At least one of
@@ -56,6 +57,11 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
 
         public boolean hasSetup() {
             return names.contains(SETUP);
+        }
+
+        /// Whether the cluster has left this location with the setup of that revision.
+        public boolean hasMovedSince(String revision) {
+            return names.contains(MOVED + revision);
         }
 
         private Stream<String> after(String prefix) {
@@ -145,15 +151,31 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
 
     /// Stores what a rebuild needs, and tells the readers of the predecessor's marks.
     public void writeSetup(ArchivedSetup setup) {
-        ArchivedSetup.Builder stored = setup.toBuilder();
-        stored.getSetupBuilder().clearAccessKeyId().clearSecretAccessKey();
-        archive.put(directory() + SETUP, stored.build());
+        archive.put(directory() + SETUP, withoutCredentials(setup).build());
         if (setup.getSetup().hasRebuild() && !setup.getSetup().getRebuild().getIsCopy()) {
             archive.mark(
                     MapCopies.directory(setup.getSetup().getRebuild().getSourceCluster())
                             + SUCCESSOR
                             + BackupStore.hex(cluster));
         }
+    }
+
+    /// Whether the stored setup is intact, and differs from this one at most in its time.
+    public boolean holdsSetup(ArchivedSetup setup) {
+        try {
+            return readSetup().toBuilder()
+                    .clearWrittenAtMs()
+                    .build()
+                    .equals(withoutCredentials(setup).clearWrittenAtMs().build());
+        } catch (CorruptArchiveException e) {
+            return false;
+        }
+    }
+
+    private static ArchivedSetup.Builder withoutCredentials(ArchivedSetup setup) {
+        ArchivedSetup.Builder stored = setup.toBuilder();
+        stored.getSetupBuilder().clearAccessKeyId().clearSecretAccessKey();
+        return stored;
     }
 
     public void markMoved(String revision) {

@@ -3,6 +3,7 @@ package io.kvasir.archive.setup;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.Heartbeats;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -19,7 +20,8 @@ import java.util.stream.Collectors;
 /// A cluster as its archive describes it. Methods only read, and throw as [BackupStore] does.
 ///
 /// @param store has all keys of the cluster, including those that its recovery file lacks
-public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore store) {
+public record ArchivedCluster(
+        ClusterId id, ArchivedSetup archived, List<Heartbeats.Beat> heartbeats, BackupStore store) {
     /// @throws InvalidArgumentException if the file does not fit the archive
     public static ArchivedCluster open(ObjectStore objects, RecoveryFile file, ClusterId id) {
         BackupStore store = new BackupStore(objects, ArchiveKeys.of(file.access().getKeysList()));
@@ -45,7 +47,10 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
                                     .formatted(id, objects, mark));
                 });
         return new ArchivedCluster(
-                id, archived, store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())));
+                id,
+                archived,
+                Heartbeats.in(listing),
+                store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())));
     }
 
     /// Finds the cluster that a recovery file stands for. That is the file's own cluster, unless
@@ -96,7 +101,7 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
                 seen.add(successor);
                 isSuperseded |=
                         rebuild.getStage() == Rebuild.Stage.COMPLETE
-                                && rebuild.getSourceWrittenAtMs() == archived.getWrittenAtMs();
+                                && rebuild.getSourceWrittenAtMs() == lastSeenMs();
                 next.collect(objects, file, seen, candidates);
             }
         }
@@ -105,10 +110,19 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
         }
     }
 
-    /// Whether one of its routers has written to the archive since this was read.
+    /// When one of its routers last wrote to the archive, by that router's clock.
+    public long lastSeenMs() {
+        return heartbeats.stream()
+                .mapToLong(Heartbeats.Beat::atMs)
+                .reduce(archived.getWrittenAtMs(), Math::max);
+    }
+
+    /// Whether one of its routers has written to the archive since this was read. Routers of 0.6.0
+    /// write no heartbeats, and rewrite the setup instead.
     public boolean hasWrittenSince() {
-        return new ArchiveMarks(store, id.value()).readSetup().getWrittenAtMs()
-                != archived.getWrittenAtMs();
+        ArchiveMarks marks = new ArchiveMarks(store, id.value());
+        return !heartbeats.containsAll(Heartbeats.in(marks.list()))
+                || marks.readSetup().getWrittenAtMs() != archived.getWrittenAtMs();
     }
 
     /// The cluster from which this one was being rebuilt, if that was not finished. This one may
@@ -126,7 +140,7 @@ public record ArchivedCluster(ClusterId id, ArchivedSetup archived, BackupStore 
         return "%s (last seen %s%s)"
                 .formatted(
                         id,
-                        Instant.ofEpochMilli(archived.getWrittenAtMs()),
+                        Instant.ofEpochMilli(lastSeenMs()),
                         unfinishedFrom()
                                 .map(from -> ", an unfinished rebuild of " + from)
                                 .orElse(""));

@@ -33,10 +33,8 @@ import io.kvasir.proto.v1.DescribeScheduleRequest;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
-import io.kvasir.proto.v1.ListMachinesRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesResponse;
-import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreItemsRequest;
@@ -67,7 +65,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The facade of backups and point-in-time recovery, with one method per call of
 /// `kvasir.v1.Backups`. Methods block until the caller's deadline at most, and throw
@@ -212,7 +209,9 @@ public final class Backups implements AutoCloseable {
     }
 
     /// Starts the background work. Call it once, when there is an archive.
-    public void start(JobRunner runner) {
+    ///
+    /// @param router this router's id
+    public void start(JobRunner runner, String router) {
         runner.register(BackupJob.KIND, WRITERS_MAX, new BackupJob(context));
         runner.register(RecoveryJob.KIND, WRITERS_MAX, new RecoveryJob(context));
         runner.register(IdleRecoveryJob.KIND, PARENTS_MAX, new IdleRecoveryJob(context));
@@ -241,40 +240,24 @@ public final class Backups implements AutoCloseable {
                 BackupWatcher.STRANDED_PAUSE,
                 () -> watcher.resumeStrandedJobs(clusterTimeMs()));
         threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
-        startChecks();
+        startChecks(new MarkWriter(router, core, context));
     }
 
-    private void startChecks() {
+    private void startChecks(MarkWriter writer) {
         threads.repeat(
                 "check the default archive",
                 CHECK_PAUSE,
-                () -> poll(open.checked().stream().limit(1)));
+                () -> open.checked().stream().limit(1).forEach(each -> each.poll(writer)));
         threads.repeat(
                 "check the other archives",
                 CHECK_PAUSE,
-                () -> poll(open.checked().stream().skip(1)));
+                () -> open.checked().stream().skip(1).forEach(each -> each.poll(writer)));
         DefaultRecovery recovery = new DefaultRecovery(managed, context.random());
         threads.repeat(
                 "switch recovery on for new tables",
                 Duration.ofMillis(500),
                 () -> open.setup().ifPresent(setup -> recovery.enable(core.map(), setup)));
         threads.repeat("find gaps in recovery", Duration.ofSeconds(10), this::findGaps);
-    }
-
-    private void poll(Stream<CheckedArchive> archives) {
-        archives.forEach(each -> each.poll(this::sharedNames, context::nowMs));
-    }
-
-    private Optional<List<String>> sharedNames() {
-        return core.controlPlane()
-                .call(
-                        MachinesGrpc.getListMachinesMethod(),
-                        ListMachinesRequest.getDefaultInstance(),
-                        false,
-                        Deadline.after(2, TimeUnit.SECONDS))
-                .<Optional<List<String>>>thenApply(list -> Optional.of(list.getSharedNamesList()))
-                .exceptionally(_ -> Optional.empty())
-                .join();
     }
 
     private void findGaps() {

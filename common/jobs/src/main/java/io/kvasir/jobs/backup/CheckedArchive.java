@@ -2,6 +2,7 @@ package io.kvasir.jobs.backup;
 
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.Heartbeats;
 import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.proto.internal.v1.ArchiveView;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// The marks are read before the first write, and then at growing intervals of up to 30 seconds. A
 /// store that fails changes no verdict, because its jobs fail by themselves. The archive of `kvasir
 /// backup setup` got its identity from that command, so a router that finds none there has the
-/// wrong directory. Each check of that archive also stores what a rebuild needs.
+/// wrong directory. A check of the default archive also writes its [Heartbeats], and keeps what a
+/// rebuild needs up to date.
 final class CheckedArchive {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedArchive.class);
     private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
@@ -45,6 +46,18 @@ final class CheckedArchive {
     private long dueNanos = openedNanos;
     private long pauseNanos = PAUSE_NANOS_MIN;
     private int failures;
+    private Optional<List<String>> storedNames = Optional.empty();
+
+    /// The router's part of the default archive's marks. Methods may call the control plane.
+    interface Writer {
+        Heartbeats.Beat beat();
+
+        /// Empty if they cannot be read now.
+        Optional<List<String>> sharedNames();
+
+        /// Whether the cluster's level lets a rebuild rely on heartbeats alone.
+        boolean reliesOnHeartbeats();
+    }
 
     /// @param setup present if the cluster holds this archive's key
     /// @param cluster 0 while it is unknown
@@ -96,9 +109,7 @@ final class CheckedArchive {
 
     /// Checks the archive if that is due. Called by one thread. Only the default archive is marked
     /// unasked, because another may be a source of imports.
-    ///
-    /// @param sharedNames empty if they cannot be read now
-    void poll(Supplier<Optional<List<String>>> sharedNames, LongSupplier nowMs) {
+    void poll(Writer writer) {
         if (!isDefault && !isClaimed && !unguarded.isEncrypted() && view.getMismatch().isEmpty()) {
             wasTried = true;
             return;
@@ -110,11 +121,8 @@ final class CheckedArchive {
         try {
             ArchiveMarks.Listing listing = check(isDefault || isClaimed);
             wasTried = true;
-            // A router that has missed a rotation would lock the new recovery file out.
-            if (setup.isPresent()
-                    && view.getMismatch().isEmpty()
-                    && !marks().encryptsWithOldKey(listing)) {
-                writeSetup(setup.get(), listing, sharedNames.get(), nowMs.getAsLong());
+            if (isDefault && view.getMismatch().isEmpty()) {
+                write(listing, writer);
             }
             failures = 0;
             view = view.toBuilder().clearError().build();
@@ -185,20 +193,42 @@ final class CheckedArchive {
         }
     }
 
+    void write(ArchiveMarks.Listing listing, Writer writer) {
+        Heartbeats.Beat beat = writer.beat();
+        boolean isDue = Heartbeats.isDue(listing, beat);
+        // A router that has missed a rotation would lock the new recovery file out.
+        if (setup.isPresent() && !marks().encryptsWithOldKey(listing)) {
+            Optional<List<String>> names = writer.sharedNames();
+            boolean rewrites =
+                    storedNames.isEmpty() || !listing.hasSetup() || !writer.reliesOnHeartbeats();
+            if (rewrites || isDue || (names.isPresent() && !names.equals(storedNames))) {
+                writeSetup(setup.get(), listing, names, beat.atMs(), rewrites);
+            }
+        }
+        if (isDue) {
+            new Heartbeats(marks()).write(listing, beat);
+        }
+    }
+
+    /// Leaves an equal object alone, because each write adds a version in a versioned bucket.
     private void writeSetup(
             BackupSetup held,
             ArchiveMarks.Listing listing,
             Optional<List<String>> names,
-            long nowMs) {
-        marks().writeSetup(
-                        ArchivedSetup.newBuilder()
-                                .setSetup(held)
-                                .setWrittenAtMs(nowMs)
-                                .addAllSharedNames(
-                                        names.orElseGet(() ->
-                                                listing.hasSetup()
-                                                        ? marks().readSetup().getSharedNamesList()
-                                                        : List.of()))
-                                .build());
+            long nowMs,
+            boolean rewrites) {
+        List<String> shared =
+                names.orElseGet(() ->
+                        listing.hasSetup() ? marks().readSetup().getSharedNamesList() : List.of());
+        ArchivedSetup next =
+                ArchivedSetup.newBuilder()
+                        .setSetup(held)
+                        .setWrittenAtMs(nowMs)
+                        .addAllSharedNames(shared)
+                        .build();
+        if (rewrites || !marks().holdsSetup(next)) {
+            marks().writeSetup(next);
+        }
+        storedNames = Optional.of(shared);
     }
 }

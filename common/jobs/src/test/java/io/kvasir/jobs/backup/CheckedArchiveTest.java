@@ -7,12 +7,15 @@ import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.Heartbeats;
+import io.kvasir.archive.format.Heartbeats.Beat;
 import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.Versions;
 import io.kvasir.model.table.managed.Recovery;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.internal.v1.RecoveryGap;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.BackupSetup;
@@ -34,18 +37,49 @@ class CheckedArchiveTest {
 
     private ObjectStore objects = new MemoryObjectStore();
 
+    private record Writer(Beat beat, Optional<List<String>> sharedNames, boolean reliesOnHeartbeats)
+            implements CheckedArchive.Writer {}
+
     private BackupStore store(ByteString... keys) {
         return new BackupStore(objects, ArchiveKeys.of(List.of(keys)));
     }
 
     private CheckedArchive router(Optional<BackupSetup> setup, ByteString... keys) {
         CheckedArchive router = new CheckedArchive("main", store(keys), setup, true, () -> CLUSTER);
-        router.poll(() -> Optional.of(List.of()), () -> 1);
+        router.poll(new Writer(new Beat("router", 1, true), Optional.of(List.of()), true));
         return router;
     }
 
     private CheckedArchive router(ByteString... keys) {
         return router(Optional.empty(), keys);
+    }
+
+    @Test
+    void rewritesTheSetupOnlyIfItDiffersOrOlderProgramsWatchIt() {
+        router(NEW);
+        ArchiveMarks marks = new ArchiveMarks(store(NEW), CLUSTER);
+        CheckedArchive router =
+                router(Optional.of(BackupSetup.newBuilder().setRevision("a").build()), NEW);
+
+        router.write(
+                marks.list(), new Writer(new Beat("router", 30_000, true), Optional.empty(), true));
+        assertThat(marks.readSetup().getWrittenAtMs()).isEqualTo(1);
+        assertThat(Heartbeats.in(marks.list())).containsExactly(new Beat("router", 30_000, true));
+
+        router.write(
+                marks.list(),
+                new Writer(new Beat("router", 30_001, true), Optional.of(List.of("db")), true));
+        assertThat(marks.readSetup().getSharedNamesList()).containsExactly("db");
+
+        marks.writeSetup(ArchivedSetup.getDefaultInstance());
+        router.write(
+                marks.list(), new Writer(new Beat("router", 60_000, true), Optional.empty(), true));
+        assertThat(marks.readSetup().getSetup().getRevision()).isEqualTo("a");
+
+        router.write(
+                marks.list(),
+                new Writer(new Beat("router", 60_001, true), Optional.empty(), false));
+        assertThat(marks.readSetup().getWrittenAtMs()).isEqualTo(60_001);
     }
 
     @Test

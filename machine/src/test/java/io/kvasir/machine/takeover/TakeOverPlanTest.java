@@ -1,13 +1,11 @@
-package io.kvasir.cli.machine;
+package io.kvasir.machine.takeover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.kvasir.cli.machine.TakeOverPlan.Fate;
 import io.kvasir.machine.Survivors;
-import io.kvasir.machine.TakeOverFile.Request;
+import io.kvasir.machine.takeover.TakeOverPlan.Fate;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.ClusterCodec;
@@ -15,8 +13,10 @@ import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.v1.MachineStatus.State;
 import io.kvasir.proto.v1.MapUpdate;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.kvasir.proto.v1.PartitionRecovery;
+import io.kvasir.proto.v1.Salvage;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,14 +29,20 @@ import org.junit.jupiter.api.Test;
 /// control plane. The table `Low` is on the machines 1 to 3, and `High` on 3 to 5.
 class TakeOverPlanTest {
     private static final MemberList BEFORE = list(0, Set.of(2, 3, 4), Set.of(1, 2, 3, 4, 5));
+    private static final UsersCopy OWN_USERS =
+            new UsersCopy(10, Instant.parse("2026-03-01T00:00:00Z"));
 
     private final Map<String, MemberList> responses = new LinkedHashMap<>();
     private MemberList stored = BEFORE;
-    private Optional<Request> unfinished = Optional.empty();
+    private Optional<TakeOverRequest> unfinished = Optional.empty();
     private boolean isOutdated;
     private boolean hasLeader;
     private List<String> alive = List.of();
-    private List<String> withoutVote = List.of();
+    private Map<String, List<String>> groups = Map.of();
+    private List<PartitionRecovery> reported = List.of();
+    private List<String> reverted = List.of();
+    private Optional<Duration> withoutLeader = Optional.of(Duration.ofMinutes(1));
+    private ArchiveState archive = new ArchiveState.None();
 
     @Test
     void isNeedlessWhileEverythingHasAQuorum() {
@@ -85,7 +91,7 @@ class TakeOverPlanTest {
         TakeOverPlan plan = planOn(1);
 
         assertThat(plan.follows()).isFalse();
-        assertThat(plan.partitions(Fate.EMPTIED)).hasSize(1);
+        assertThat(plan.fates().values()).containsExactly(Fate.REPLACED, Fate.EMPTIED);
         assertThat(text(plan))
                 .containsSubsequence("writes that", "Low", "ALL items", "High", "a new ca.crt");
     }
@@ -158,7 +164,7 @@ class TakeOverPlanTest {
     @Test
     void appointedSurvivorsWithoutVotesAreNoQuorum() {
         respond(BEFORE, 1, 3, 4, 5);
-        withoutVote = ids(3, 4);
+        groups = Map.of("machine-3", List.of(), "machine-4", List.of());
 
         assertThat(planOn(4).successor().map(Machine::getId)).contains("machine-3");
         assertThat(text(planOn(4))).contains("a new ca.crt");
@@ -183,12 +189,125 @@ class TakeOverPlanTest {
         assertThat(planOn(1).lost()).isEmpty();
     }
 
+    @Test
+    void aReplicaThatStillReceivesItsCopyIsNoVoter() {
+        respond(BEFORE, 1, 3, 4, 5);
+        hasLeader = true;
+        assertThat(planOn(3).isNeeded()).isFalse();
+
+        reported = List.of(lostQuorum("machine-3", "machine-0", "machine-2"));
+
+        assertThat(planOn(3).isNeeded()).isTrue();
+        assertThat(text(planOn(3))).containsSubsequence("as it is", "machine-2", "tables: Low");
+    }
+
+    @Test
+    void isNeededWithoutALostMachineIfTheVotersWereReplacedTooEarly() {
+        respond(BEFORE, 1, 2, 3, 4, 5);
+        hasLeader = true;
+        reported = List.of(lostQuorum("machine-3", "machine-8", "machine-9"));
+
+        assertThat(planOn(3).lost()).isEmpty();
+        assertThat(planOn(3).isNeeded()).isTrue();
+    }
+
+    @Test
+    void leavesAReplacementAloneWhileItIsCopied() {
+        respond(BEFORE, 1, 2, 3, 4, 5);
+        hasLeader = true;
+        reported = List.of(lostQuorum("machine-3", "machine-3"));
+
+        assertThat(planOn(3).isNeeded()).isFalse();
+    }
+
+    @Test
+    void replacesAPartitionOnRevertedDisksButNoDamagedOne() {
+        respond(BEFORE, 1, 2, 3, 4, 5);
+        hasLeader = true;
+        var partition =
+                lostQuorum("machine-1", "machine-1", "machine-2").toBuilder()
+                        .setUnusableReplicas(true)
+                        .setSalvage(Salvage.getDefaultInstance());
+        reported = List.of(partition.build());
+        assertThat(planOn(3).isNeeded()).isTrue();
+
+        partition.getSalvageBuilder().setUnreadableRecords(1);
+        reported = List.of(partition.build());
+        assertThat(planOn(3).isNeeded()).isFalse();
+    }
+
+    @Test
+    void aRemovedMachineThatStillHasItsVoteCountsAgainstTheQuorum() {
+        respond(BEFORE, 1, 3, 4, 5);
+        groups = Map.of("machine-3", ids(0, 2, 3, 4), "machine-4", ids(0, 2, 3, 4));
+
+        assertThat(planOn(3).successor().map(Machine::getId)).contains("machine-3");
+    }
+
+    @Test
+    void revertedMachinesAreKeptButCountInNoQuorum() {
+        respond(BEFORE, 1, 2, 3, 4, 5);
+        reverted = ids(3);
+        assertThat(planOn(1).isNeeded()).isFalse();
+
+        reverted = ids(2, 3);
+
+        TakeOverPlan plan = planOn(1);
+        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.successor().map(Machine::getId)).contains("machine-4");
+        assertThat(plan.fates().values()).containsExactly(Fate.REPLACED, Fate.KEPT);
+        assertThat(text(plan)).contains("with reverted disks: machine-2").doesNotContain("revoked");
+    }
+
+    @Test
+    void usersNeedAFlagUnlessTheArchiveOrARecentLeaderVouchesForThem() {
+        respond(BEFORE, 1, 4, 5);
+        assertThat(planOn(4).objections()).isEmpty();
+
+        withoutLeader = Optional.of(Duration.ofHours(1));
+        assertThat(planOn(4).objections()).containsOnlyKeys(Consent.OLD_USERS);
+        withoutLeader = Optional.empty();
+        assertThat(planOn(4).objections().get(Consent.OLD_USERS)).contains("2026-03-01T00:00:00Z");
+
+        archive = new ArchiveState.Read(List.of(), new UsersCopy(9, Instant.EPOCH));
+        assertThat(planOn(4).objections()).containsOnlyKeys(Consent.OLD_USERS);
+        archive = new ArchiveState.Read(List.of(), new UsersCopy(11, Instant.EPOCH));
+        assertThat(planOn(4).objections()).isEmpty();
+        assertThat(text(planOn(4))).contains("the users come from the archive");
+    }
+
+    @Test
+    void anUnreadableArchiveOrAnUnknownWriterNeedsAFlag() {
+        respond(BEFORE, 1, 4, 5);
+
+        archive = new ArchiveState.Unreadable("no route");
+        assertThat(planOn(4).objections().get(Consent.ARCHIVE_DOUBTS)).contains("no route");
+        archive = writtenBy("machine-6");
+        assertThat(planOn(4).objections().get(Consent.ARCHIVE_DOUBTS)).contains("machine-6");
+        archive = writtenBy("machine-2");
+        assertThat(planOn(4).objections()).isEmpty();
+    }
+
+    private static ArchiveState writtenBy(String writer) {
+        return new ArchiveState.Read(
+                List.of(new ArchiveState.Heartbeat(writer, Instant.EPOCH)), OWN_USERS);
+    }
+
+    private static PartitionRecovery lostQuorum(String survivor, String... lost) {
+        return PartitionRecovery.newBuilder()
+                .setPartition(100)
+                .setSurvivor(survivor)
+                .addAllLostNodes(List.of(lost))
+                .build();
+    }
+
     private void respond(MemberList list, int... machines) {
         ids(machines).forEach(id -> responses.put(id, list));
     }
 
     private void interrupted(int... lost) {
-        unfinished = Optional.of(new Request(0, ids(lost), Optional.empty(), Optional.empty()));
+        unfinished =
+                Optional.of(new TakeOverRequest(0, ids(lost), Optional.empty(), Optional.empty()));
     }
 
     private TakeOverPlan planOn(int machine, int... alsoLost) {
@@ -198,12 +317,18 @@ class TakeOverPlanTest {
         MapUpdate.Builder map = MapUpdate.newBuilder();
         addTable(map, "Low", 1, 2, 3);
         addTable(map, "High", 3, 4, 5);
+        Survivors survivors = new Survivors(self, stored, others, alive);
+        survivors.requireAccepted();
+        RollCall peers = survivors.rollCall();
         return TakeOverPlan.of(
-                new Survivors(self, stored, others, alive, () -> hasLeader, () -> withoutVote),
+                new TakeOverPlan.Findings(
+                        peers,
+                        new Quorums(hasLeader, groups, reverted, reported),
+                        map.build(),
+                        new Evidence(OWN_USERS, withoutLeader, archive)),
                 unfinished,
                 isOutdated,
-                ids(alsoLost),
-                map.build());
+                ids(alsoLost));
     }
 
     private static void addTable(MapUpdate.Builder map, String name, int... machines) {
@@ -236,8 +361,6 @@ class TakeOverPlanTest {
     }
 
     private static String text(TakeOverPlan plan) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        plan.print(new PrintStream(bytes, true, UTF_8));
-        return bytes.toString(UTF_8);
+        return String.join("\n", Preview.of(plan));
     }
 }
