@@ -45,6 +45,14 @@ public interface ReplicationServer extends AutoCloseable {
     /// return as an initial member.
     boolean wasRemoved(GroupId group);
 
+    /// Whether the replica has stopped because its leader continues another history. May block.
+    default Fork fork(GroupId group) {
+        return Fork.NONE;
+    }
+
+    /// Records that the owner has a copy of a forked replica's data, so that it may be removed.
+    default void forkSaved(GroupId group) {}
+
     @Override
     void close();
 }

@@ -13,9 +13,13 @@ import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import io.kvasir.replication.ratis.transport.ReportingCall;
 import io.kvasir.replication.ratis.transport.VoteService;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -63,11 +67,13 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final TermService terms;
     private final VoteService votes;
     private final LocalDisk disk;
+    private final BiConsumer<RatisLog, String> onFork;
 
     /// @param logs the groups that have been opened completely. Ratis accepts calls before it has
     ///   loaded the term and the log, and an absent group may begin to open at any moment
     /// @param server resolved on the first call
     /// @param calls the executor for calls that may block
+    /// @param onFork stops a replica that a [ForkCheck] has evidence for
     PeerGuard(
             RatisConfig config,
             Function<RaftGroupId, @Nullable RatisLog> logs,
@@ -75,7 +81,9 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             Supplier<RaftServer> server,
             Promises promises,
             PeerChannels channels,
-            Executor calls) {
+            Executor calls,
+            BiConsumer<RatisLog, String> onFork) {
+        this.onFork = onFork;
         this.channels = channels;
         this.calls = calls;
         this.nonBlocking = new NonBlockingAppends(server);
@@ -99,6 +107,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
         return channels.serve(builder)
                 .intercept(this)
+                .intercept(channels.ageCheck())
                 .executor(calls)
                 .addService(heartbeats.definition())
                 .addService(appends.definition())
@@ -139,7 +148,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             return false;
         }
         log.follow(request.getLeaderTerm(), ExtensionFields.hold(request, System.nanoTime()));
-        return nonBlocking.test(request);
+        return nonBlocking.test(request) && log.forks().isPlain(request);
     }
 
     private @Nullable RatisLog log(RaftRpcRequestProto request) {
@@ -279,7 +288,15 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             }
             entered =
                     needsGate(message) ? ProtoUtils.toRaftGroupId(request.getRaftGroupId()) : null;
-            exclusively(() -> super.onMessage(admitted(message)));
+            exclusively(() -> {
+                RatisLog log = log(request);
+                Status forked = log == null ? null : checkHistory(log, message);
+                if (forked == null) {
+                    super.onMessage(admitted(message));
+                } else {
+                    reject(forked);
+                }
+            });
         }
 
         @SuppressWarnings("unchecked") // The result has the message's type.
@@ -325,6 +342,17 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
             if (!rejected) {
                 super.onComplete();
             }
+        }
+    }
+
+    /// @return null if the request is accepted
+    private @Nullable Status checkHistory(RatisLog log, Object message) {
+        try {
+            Optional<String> evidence = log.forks().evidence(message);
+            evidence.ifPresent(found -> onFork.accept(log, found));
+            return evidence.map(Status.FAILED_PRECONDITION::withDescription).orElse(null);
+        } catch (IOException | UncheckedIOException | IllegalStateException e) {
+            return Status.UNAVAILABLE.withDescription("cannot compare the logs: " + e);
         }
     }
 

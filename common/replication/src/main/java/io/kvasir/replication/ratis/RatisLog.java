@@ -33,6 +33,7 @@ import io.kvasir.replication.ratis.storage.LogTail;
 import io.kvasir.replication.ratis.storage.RecentEntries;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -84,6 +85,7 @@ final class RatisLog implements ReplicatedLog {
     private final ReplicaView view;
     private final GroupCommands commands;
     private volatile RaftServer.@Nullable Division division;
+    private volatile @Nullable ForkCheck forks;
     private volatile boolean closing;
     private volatile boolean stopped;
 
@@ -174,6 +176,11 @@ final class RatisLog implements ReplicatedLog {
 
     FollowerTaps followers() {
         return followers;
+    }
+
+    /// Call it once the replica is open.
+    ForkCheck forks() {
+        return Objects.requireNonNull(forks);
     }
 
     /// Adopts the hold that came with a leader's request. Never blocks.
@@ -423,6 +430,7 @@ final class RatisLog implements ReplicatedLog {
         }
         if (leads) {
             fitness.tick(running, nowNanos);
+            forks().leads();
         }
         if (flush.isDue(nowNanos)) {
             adapter.requestTurn();
@@ -546,6 +554,7 @@ final class RatisLog implements ReplicatedLog {
                     () -> context.promises().await(raftGroup),
                     () -> fitness.isFit(opened),
                     adapter::isReplacing);
+            forks = new ForkCheck(opened, adapter, context.reader(), context.ages());
             division = opened;
         }
 

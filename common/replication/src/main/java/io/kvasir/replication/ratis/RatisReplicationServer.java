@@ -2,6 +2,8 @@ package io.kvasir.replication.ratis;
 
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.Fork;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
@@ -10,6 +12,8 @@ import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ReplicationServer;
 import io.kvasir.replication.StateMachine;
+import io.kvasir.replication.age.AgeFiles;
+import io.kvasir.replication.age.AgeLedger;
 import io.kvasir.replication.internals.PrivateMember;
 import io.kvasir.replication.log.BatchingExecutor;
 import io.kvasir.replication.log.LogWriter;
@@ -31,6 +35,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -80,6 +87,8 @@ public final class RatisReplicationServer implements ReplicationServer {
     private final HeartbeatCoalescer heartbeats;
     private final TermClient terms;
     final Promises promises;
+    private final AgeLedger ages;
+    private final AgeRounds rounds;
     private final PeerChannels channels;
     private final LogConnections connections;
     private final LogReader reader = new LogReader();
@@ -127,7 +136,13 @@ public final class RatisReplicationServer implements ReplicationServer {
         blocking =
                 Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-", 0).factory());
         appliers = appliers();
-        channels = new PeerChannels(config.tls().orElse(null));
+        ages =
+                new AgeLedger(
+                        config.self(), new AgeFiles(config.directory()), System::currentTimeMillis);
+        channels = new PeerChannels(config.tls().orElse(null), ages);
+        rounds =
+                new AgeRounds(
+                        ages, channels, config.electionTimeoutMax(), this::members, this::haltAll);
         connections = new LogConnections(channels, metrics);
         heartbeats =
                 new HeartbeatCoalescer(
@@ -159,6 +174,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                         gate,
                         terms,
                         promises,
+                        ages,
                         connections,
                         reader,
                         new EntryMemory(entryBytesMax, running::size),
@@ -243,6 +259,7 @@ public final class RatisReplicationServer implements ReplicationServer {
             close();
             throw new IOException("cannot listen on port " + config.listenPort(), e);
         }
+        rounds.start();
         long tick = tickMillis(config);
         var _ = clock.scheduleWithFixedDelay(this::tickOrEnd, tick, tick, TimeUnit.MILLISECONDS);
         var _ =
@@ -263,7 +280,14 @@ public final class RatisReplicationServer implements ReplicationServer {
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 new PeerGuard(
-                        config, running::get, gate, this::raft, promises, channels, blocking));
+                        config,
+                        id -> ages.isReverted() ? null : running.get(id),
+                        gate,
+                        this::raft,
+                        promises,
+                        channels,
+                        blocking,
+                        this::haltForked));
         KvasirRpcType.setChannels(parameters, channels);
         return parameters;
     }
@@ -271,6 +295,65 @@ public final class RatisReplicationServer implements ReplicationServer {
     /// The port that the Raft transport listens on.
     public int port() {
         return server.getServerRpc().getInetSocketAddress().getPort();
+    }
+
+    /// The ledger, for exchanges with this server's witnesses.
+    public AgeLedger ages() {
+        return ages;
+    }
+
+    /// Waits for the first exchange of ages with the members that this disk knows.
+    ///
+    /// @return whether all have responded
+    public boolean awaitMembers() {
+        return rounds.awaitFirst();
+    }
+
+    /// Completes once this disk is known to have gone back in time, and all replicas have stopped.
+    /// Only a server with a new storage id can use the directory again.
+    public CompletableFuture<Void> reverted() {
+        return rounds.halted();
+    }
+
+    private Map<ReplicaId, String> members() {
+        Map<ReplicaId, String> members = new TreeMap<>();
+        running.values().stream()
+                .flatMap(log -> log.status().members().stream())
+                .forEach(member -> members.put(member.replica(), member.raftAddress()));
+        return members;
+    }
+
+    private synchronized void haltAll() {
+        List.copyOf(running.values()).forEach(this::halt);
+    }
+
+    private synchronized void haltForked(RatisLog log, String evidence) {
+        if (!closed && running.containsValue(log)) {
+            LOG.error(
+                    "{} stops, because its leader continues another history: {}",
+                    log.group(),
+                    evidence);
+            files.markFork(log.group(), Fork.UNSAVED);
+            halt(log);
+        }
+    }
+
+    /// Stops a replica, and keeps its files.
+    private void halt(RatisLog log) {
+        if (!closed && running.remove(RatisNames.group(log.group()), log)) {
+            stop(log);
+            log.releaseFiles();
+        }
+    }
+
+    @Override
+    public Fork fork(GroupId group) {
+        return files.fork(group);
+    }
+
+    @Override
+    public synchronized void forkSaved(GroupId group) {
+        files.markFork(group, Fork.SAVED);
     }
 
     RaftServer raft() {
@@ -339,6 +422,9 @@ public final class RatisReplicationServer implements ReplicationServer {
     @Override
     public synchronized ReplicatedLog open(GroupId group, StateMachine stateMachine) {
         requireAbsent(group);
+        if (ages.isReverted() || files.fork(group) != Fork.NONE) {
+            throw new LogCorruptedException(group, "a disk of its group has gone back in time");
+        }
         GroupFiles.Entry entry =
                 files.read(group)
                         .orElseThrow(
@@ -418,6 +504,7 @@ public final class RatisReplicationServer implements ReplicationServer {
     }
 
     private void requireAbsent(GroupId group) {
+        var _ = rounds.awaitFirst();
         if (closed) {
             throw new IllegalStateException("the server is closed");
         }
@@ -566,6 +653,7 @@ public final class RatisReplicationServer implements ReplicationServer {
             }
             closed = true;
         }
+        rounds.close();
         running.values().forEach(RatisLog::closing);
         clock.shutdownNow();
         heartbeats.close();

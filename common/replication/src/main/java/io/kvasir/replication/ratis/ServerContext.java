@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.replication.ReplicationMetrics;
+import io.kvasir.replication.age.AgeLedger;
 import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.read.Promises;
@@ -41,6 +42,7 @@ record ServerContext(
         GroupGate gate,
         TermClient terms,
         Promises promises,
+        AgeLedger ages,
         LogConnections connections,
         LogReader reader,
         EntryMemory entries,

@@ -13,6 +13,7 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.transport.AppendCoalescer;
 import io.kvasir.replication.ratis.transport.AppendService;
 import io.kvasir.replication.ratis.transport.PeerChannels;
+import io.kvasir.replication.ratis.transport.TestChannels;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -146,7 +147,7 @@ final class AppendCoalescerIT {
     @Test
     void notifiesCallbacksAndRejectsOffersAfterStreamEnds() throws Exception {
         Server server = endingAtItsFirstMessage();
-        PeerChannels channels = new PeerChannels(null);
+        PeerChannels channels = TestChannels.plain();
         ManagedChannel channel = channels.open("127.0.0.1:" + server.getPort());
         try {
             AppendCoalescer appends = new AppendCoalescer(channel, channels::execute, metrics);

@@ -11,6 +11,7 @@ import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.StreamLogAppender;
 import io.kvasir.replication.ratis.transport.PeerChannels;
+import io.kvasir.replication.ratis.transport.TestChannels;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -129,7 +130,7 @@ final class HeartbeatCoalescerIT {
                         sent.addAndGet(groups);
                     }
                 };
-        PeerChannels channels = new PeerChannels(null);
+        PeerChannels channels = TestChannels.plain();
         try (TestCluster cluster = TestCluster.of(3, root)) {
             cluster.write("one");
             TestCluster.Node leader = cluster.leader();

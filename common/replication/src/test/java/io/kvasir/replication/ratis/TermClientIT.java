@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvasir.replication.ratis.read.TermClient;
 import io.kvasir.replication.ratis.read.TermService;
 import io.kvasir.replication.ratis.transport.PeerChannels;
+import io.kvasir.replication.ratis.transport.TestChannels;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ final class TermClientIT {
     private static final RaftGroupId GROUP = RaftGroupId.randomId();
 
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-    private final PeerChannels channels = new PeerChannels(null);
+    private final PeerChannels channels = TestChannels.plain();
     private final TermClient queries = new TermClient(channels, clock, TimeUnit.SECONDS.toNanos(3));
     private final List<Long> responses = new CopyOnWriteArrayList<>();
     private final AtomicInteger late = new AtomicInteger();

@@ -96,6 +96,10 @@ final class AppendStream
         }
     }
 
+    boolean keepsUp() {
+        return keepsUp;
+    }
+
     boolean hasUnackedEntries() {
         synchronized (pending) {
             return !pending.isEmpty();

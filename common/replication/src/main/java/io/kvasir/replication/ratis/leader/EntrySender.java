@@ -3,6 +3,7 @@ package io.kvasir.replication.ratis.leader;
 import io.kvasir.replication.progress.Progress.State;
 import io.kvasir.replication.ratis.storage.EntryMemory;
 import io.kvasir.replication.ratis.storage.LogReader;
+import io.kvasir.replication.ratis.transport.ExtensionFields;
 import io.kvasir.replication.ratis.transport.Liveness;
 import io.kvasir.replication.ratis.transport.LogConnections;
 import java.io.IOException;
@@ -146,12 +147,35 @@ final class EntrySender {
         boolean apart = entries.isEmpty() && open.hasUnackedEntries();
         AppendEntriesRequestProto request =
                 tap.newAppendEntriesRequestProto(follower, entries, apart ? null : previous, call);
+        if (request.hasPreviousLog() && !open.keepsUp()) {
+            long matched = follower.getMatchIndex();
+            request =
+                    matched < next - 1
+                            ? withPrevious(request, source)
+                            : ExtensionFields.withMatched(request, matched);
+        }
         if (!entries.isEmpty()) {
             follower.increaseNextIndex(entries.getLast().getIndex() + 1);
         }
         follower.updateLastRpcSendTime(entries.isEmpty());
         open.send(request, call, next);
         return true;
+    }
+
+    /// Lets the follower compare the previous entry's content too, unless that cannot be read.
+    private AppendEntriesRequestProto withPrevious(
+            AppendEntriesRequestProto request, Entries source) {
+        try {
+            List<LogEntryProto> previous = source.from(request.getPreviousLog().getIndex(), 1);
+            // After a change of leader, the log may already have another entry there.
+            return previous.isEmpty()
+                            || previous.getFirst().getTerm() != request.getPreviousLog().getTerm()
+                    ? request
+                    : ExtensionFields.withPrevious(request, previous.getFirst());
+        } catch (IOException e) {
+            LOG.debug("{}: cannot read the previous entry", appender, e);
+            return request;
+        }
     }
 
     private boolean isKnownBefore(long next, @Nullable TermIndex previous) {

@@ -4,6 +4,7 @@ import static io.kvasir.files.DurableFiles.syncDirectory;
 
 import io.kvasir.files.DurableFiles;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.Fork;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.Member;
@@ -341,6 +342,7 @@ public final class GroupFiles {
     public void deleteEntry(GroupId group) {
         deleteMark(group);
         try {
+            Files.deleteIfExists(forkFile(group));
             Files.deleteIfExists(entry(group));
             syncDirectory(entries);
         } catch (IOException e) {
@@ -388,6 +390,26 @@ public final class GroupFiles {
 
     private Path removal(GroupId group) {
         return entries.resolve(group.value() + ".removed");
+    }
+
+    /// Durably records that the group's leader continues another history than this log. The record
+    /// stays until the replica is removed.
+    public void markFork(GroupId group, Fork state) {
+        try {
+            DurableFiles.replace(forkFile(group), StandardCharsets.UTF_8.encode(state.name()));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + forkFile(group), e);
+        }
+    }
+
+    public Fork fork(GroupId group) {
+        return text(forkFile(group))
+                .map(text -> text.equals(Fork.SAVED.name()) ? Fork.SAVED : Fork.UNSAVED)
+                .orElse(Fork.NONE);
+    }
+
+    private Path forkFile(GroupId group) {
+        return entries.resolve(group.value() + ".forked");
     }
 
     public void deleteLog(GroupId group) {

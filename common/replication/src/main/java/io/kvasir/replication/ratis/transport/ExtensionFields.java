@@ -6,7 +6,10 @@ import io.kvasir.replication.progress.FollowerReport;
 import io.kvasir.replication.progress.Hold;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
@@ -22,6 +25,12 @@ public final class ExtensionFields {
 
     /// In appends: the index, then the remaining nanoseconds.
     private static final int HOLD = 72;
+
+    /// In appends: the checksum of the previous entry.
+    private static final int PREVIOUS = 73;
+
+    /// In appends: the last index that the follower has acknowledged to this leader.
+    private static final int MATCHED = 74;
 
     private ExtensionFields() {}
 
@@ -62,6 +71,41 @@ public final class ExtensionFields {
     public static Hold hold(AppendEntriesRequestProto request, long nowNanos) {
         List<Long> hold = values(request, HOLD);
         return hold.isEmpty() ? Hold.NONE : new Hold(hold.get(0), nowNanos + hold.get(1));
+    }
+
+    public static AppendEntriesRequestProto withPrevious(
+            AppendEntriesRequestProto request, LogEntryProto previous) {
+        return adding(request, PREVIOUS, checksum(previous));
+    }
+
+    public static AppendEntriesRequestProto withMatched(
+            AppendEntriesRequestProto request, long index) {
+        return adding(request, MATCHED, index);
+    }
+
+    /// @return 0 if the request does not say
+    public static long matched(AppendEntriesRequestProto request) {
+        List<Long> index = values(request, MATCHED);
+        return index.isEmpty() ? 0 : index.getFirst();
+    }
+
+    private static AppendEntriesRequestProto adding(
+            AppendEntriesRequestProto request, int field, long value) {
+        var fields = request.getUnknownFields().toBuilder().addField(field, field(value));
+        return request.toBuilder().setUnknownFields(fields.build()).build();
+    }
+
+    public static OptionalLong previousChecksum(AppendEntriesRequestProto request) {
+        List<Long> checksum = values(request, PREVIOUS);
+        return checksum.isEmpty() ? OptionalLong.empty() : OptionalLong.of(checksum.getFirst());
+    }
+
+    /// Covers the entry's data, and the process that proposed it.
+    public static long checksum(LogEntryProto entry) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(entry.getStateMachineLogEntry().getClientId().asReadOnlyByteBuffer());
+        checksum.update(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+        return checksum.getValue();
     }
 
     private static UnknownFieldSet.Field field(long... values) {

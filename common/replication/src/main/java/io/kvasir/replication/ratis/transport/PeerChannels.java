@@ -1,11 +1,13 @@
 package io.kvasir.replication.ratis.transport;
 
+import io.kvasir.replication.age.AgeLedger;
 import io.kvasir.replication.log.BatchingExecutor;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
@@ -34,8 +36,10 @@ public final class PeerChannels implements AutoCloseable {
     private final Optional<PeerTls.Routes> routes;
     private final EventLoopGroup threads;
     private final Executor tasks;
+    private final AgeHeaders ages;
 
-    public PeerChannels(@Nullable PeerTls tls) {
+    public PeerChannels(@Nullable PeerTls tls, AgeLedger ages) {
+        this.ages = new AgeHeaders(ages);
         this.incoming = Optional.ofNullable(tls).map(PeerNegotiator::new);
         this.outgoing = tls != null && tls.dials() ? incoming : Optional.empty();
         this.routes = Optional.ofNullable(tls).flatMap(PeerTls::routes);
@@ -53,6 +57,11 @@ public final class PeerChannels implements AutoCloseable {
         return server.bossEventLoopGroup(threads)
                 .workerEventLoopGroup(threads)
                 .channelType(EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+    }
+
+    /// The interceptor that must see each incoming call first.
+    public ServerInterceptor ageCheck() {
+        return ages;
     }
 
     /// Runs a non-blocking task on a network thread.
@@ -88,6 +97,7 @@ public final class PeerChannels implements AutoCloseable {
                         .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
                         .proxyDetector(_ -> null)
                         .disableRetry()
+                        .intercept(ages.to(address))
                         .directExecutor();
         routes.ifPresent(book -> builder.nameResolverFactory(new PeerResolver(book, address)));
         return outgoing.map(tls -> builder.sslContext(tls.outgoing(address)))

@@ -24,7 +24,7 @@ class LogConnectionsTest {
     private static final String ADDRESS = "127.0.0.1:1";
 
     private final LogConnections connections =
-            new LogConnections(new PeerChannels(null), ReplicationMetrics.NONE);
+            new LogConnections(TestChannels.plain(), ReplicationMetrics.NONE);
 
     @AfterEach
     void close() {
