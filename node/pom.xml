@@ -18,6 +18,7 @@
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-files</artifactId></dependency>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-codec</artifactId></dependency>
+    <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-json</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-replication</artifactId></dependency>
     <dependency><groupId>io.kvasir</groupId><artifactId>kvasir-routing</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>

@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
 /// - An age is stored before it is announced, so no crash makes a directory look old.
 /// - A move that is rejected on arrival does not store its options. If no peer has responded, they
 ///   are stored, but the move stays marked as unconfirmed, and a restart checks it again.
-/// - The age is enforced only for a move. An old directory at the member's own address starts, with
-///   a warning.
+/// - The age is enforced only for a move. An old directory at the member's own address starts, and
+///   its servers find out by their own, exact ages (decision 61).
 ///
 /// Example: a directory is copied at age 700, and its machine runs until age 710. The copy starts
 /// with a new `--host`. Nothing responds at the old address, but a peer has seen age 710, so the
@@ -248,11 +248,6 @@ final class Presence implements AutoCloseable {
 
     private void confirm(Collection<Peer> witnesses) {
         relocate();
-        if (sightings.age(self.getId()) > age) {
-            LOG.warn(
-                    "{} is older than the members have seen it, and may lack writes that it has acknowledged",
-                    directory.path());
-        }
         isConfirmed = true;
         grow();
         announce(witnesses);

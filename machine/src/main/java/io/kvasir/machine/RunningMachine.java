@@ -65,6 +65,7 @@ public final class RunningMachine implements AutoCloseable {
     private volatile Optional<Router> router = Optional.empty();
     private Optional<ControlPlane> controlPlane = Optional.empty();
     private long appointment;
+    private volatile boolean isRestartDue;
 
     /// Founds or joins a cluster unless the directory is a member, and starts the servers. On the
     /// first start, this waits for the control plane.
@@ -161,7 +162,8 @@ public final class RunningMachine implements AutoCloseable {
     }
 
     private void followAppointment(Machine self) throws IOException {
-        if (self.getAppointment() != appointment) {
+        if (self.getAppointment() != appointment
+                || controlPlane.filter(each -> each.restartDue().isDone()).isPresent()) {
             stopControlPlane();
         }
         if (controlPlane.isPresent()) {
@@ -217,6 +219,12 @@ public final class RunningMachine implements AutoCloseable {
                                 parsed("node", settings.node(id), NodeConfig::from),
                                 host(Part.NODE)));
         parts.add(node::handOver);
+        var _ =
+                node.restartDue()
+                        .thenRun(() -> {
+                            isRestartDue = true;
+                            requestStop();
+                        });
         Router started =
                 parts.add(
                         Router.start(
@@ -261,6 +269,11 @@ public final class RunningMachine implements AutoCloseable {
     /// Ends the waits, from any thread.
     public void requestStop() {
         ended.complete(false);
+    }
+
+    /// Whether the machine has ended only so that its node starts again under a new storage id.
+    public boolean isRestartDue() {
+        return isRestartDue;
     }
 
     /// Waits for [#requestStop] or the machine's removal.

@@ -224,6 +224,10 @@ public final class ClusterCommand {
 
     private static Json json(
             DescribeClusterResponse cluster, int running, Optional<HealthReport> health) {
+        JsonObject keyspaces = Json.object();
+        cluster.getTablesList()
+                .forEach(each ->
+                        keyspaces.put(each.getName(), Integer.toUnsignedLong(each.getKeyspace())));
         return Json.object()
                 .put("nodes", Json.array(cluster.getNodesList(), ClusterCommand::json))
                 .put(
@@ -231,6 +235,7 @@ public final class ClusterCommand {
                         Json.array(cluster.getControlPlanesList(), ClusterCommand::json))
                 .put("partitions", cluster.getPartitionsCount())
                 .put("tables", cluster.getTablesCount())
+                .putIf(cluster.getTablesCount() > 0, "keyspaces", keyspaces)
                 .put("mapVersion", cluster.getMapVersion())
                 .put("operationsUnderWay", running)
                 .put("clusterId", cluster.getClusterId())

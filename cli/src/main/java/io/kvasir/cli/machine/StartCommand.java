@@ -176,7 +176,8 @@ public final class StartCommand implements Callable<Integer> {
         isRemembered = true;
     }
 
-    /// @return whether the machine has stopped only for a take-over, and must start again
+    /// @return whether the machine has stopped only for a take-over or a new storage id, and must
+    ///   start again
     private boolean serve(RunningMachine machine, MachineDirectory directory, boolean isFounder)
             throws InterruptedException {
         try (var _ = new ShutdownHook(machine::requestStop);
@@ -196,7 +197,7 @@ public final class StartCommand implements Callable<Integer> {
                                         + " was removed from the cluster; disable its service, and then erase "
                                         + directory.path());
             }
-            return takeOver.isDue();
+            return takeOver.isDue() || machine.isRestartDue();
         }
     }
 

@@ -38,7 +38,7 @@ public final class HealthAdvice {
     private static final String NO_QUORUM =
             "delete nothing, and find the missing machines with `kvasir machine list`; if such a machine "
                     + START
-                    + " or repair its network; only if they are lost for good, preview a recovery on a survivor with `kvasir machine take-over`";
+                    + " or repair its network; only if they are lost for good, or several disks went back in time, preview a recovery on a survivor with `kvasir machine take-over`";
 
     private static final String RENEWAL =
             "for a client-tls-certificate, replace its files with renewed ones; the cluster renews its own certificates within seconds; if it does not, check that machine's clock, disk and log";
@@ -55,6 +55,9 @@ public final class HealthAdvice {
                     Map.entry(
                             "no-leader",
                             "delete nothing, and start or reconnect the machines; only if they are lost for good, preview a recovery with `kvasir partition recover --all`"),
+                    Map.entry(
+                            "disk-reverted",
+                            "delete nothing, and start all machines; if partitions stay without a leader, preview a recovery with `kvasir machine take-over`"),
                     Map.entry(
                             "no-partitions",
                             "in a new cluster, check again in a few seconds; otherwise delete nothing, and finish the recovery in docs/DISASTER-RECOVERY.md#machines-of-kvasir-start"),

@@ -12,5 +12,9 @@ public final class LeaderTrailer {
     public static final Metadata.Key<String> VOTERS =
             Metadata.Key.of("kvasir-voters", Metadata.ASCII_STRING_MARSHALLER);
 
+    /// The id of a control plane that has no vote because a disk went back in time.
+    public static final Metadata.Key<String> REVERTED =
+            Metadata.Key.of("kvasir-reverted", Metadata.ASCII_STRING_MARSHALLER);
+
     private LeaderTrailer() {}
 }

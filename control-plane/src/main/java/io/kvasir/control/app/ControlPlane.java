@@ -31,6 +31,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
@@ -66,6 +67,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +100,7 @@ public final class ControlPlane implements AutoCloseable {
             PeerClient client,
             ControlStateMachine stateMachine,
             RatisReplicationServer replication,
+            DiskWatch disk,
             LiveCluster cluster,
             MemberAddresses addresses,
             LeaderGate gate,
@@ -192,6 +195,7 @@ public final class ControlPlane implements AutoCloseable {
                 client,
                 stateMachine,
                 replication,
+                new DiskWatch(config, replication, client),
                 cluster,
                 addresses,
                 new LeaderGate(log, addresses, Timers.SYSTEM),
@@ -344,6 +348,10 @@ public final class ControlPlane implements AutoCloseable {
     private static void addChecks(Parts parts) {
         InspectionService own = parts.servers().own();
         own.addCheck(parts.tls()::check);
+        own.addCheck(parts.disk()::check);
+        parts.gate()
+                .reportReverted(
+                        () -> Optional.of(parts.config().id()).filter(_ -> parts.disk().isOut()));
         own.addCheck(parts.routers()::check);
         ComparedControlPlaneSettings.report(own, parts.config());
         parts.held().ifPresent(held -> own.addCheck(held::check));
@@ -378,7 +386,8 @@ public final class ControlPlane implements AutoCloseable {
                 parts.tls()::status,
                 parts.servers().own(),
                 parts.config().holdLevel(),
-                parts.peers());
+                parts.peers(),
+                parts.disk()::isOut);
     }
 
     private static VoterChanges voterChanges(Parts parts, PeersService own, boolean isManaged) {
@@ -489,7 +498,8 @@ public final class ControlPlane implements AutoCloseable {
                         core.commands,
                         parts.servers(),
                         parts.held()));
-        services.addAll(List.of(parts.servers().own(), parts.routers(), peersService));
+        services.addAll(
+                List.of(parts.servers().own(), parts.routers(), peersService, parts.disk()));
         return services;
     }
 
@@ -508,17 +518,20 @@ public final class ControlPlane implements AutoCloseable {
                 Thread.ofVirtual().name("control-formation").start(() -> enter(formation, parts));
         closing.add(() -> {
             formation.stop();
+            parts.disk().stop();
             thread.join();
         });
     }
 
     private static void enter(Bootstrap formation, Parts parts) {
         try {
-            Optional<ReplicatedLog> log = formation.enter();
+            parts.disk().awaitEvidence();
+            Optional<ReplicatedLog> log = enterUnlessOut(formation, parts.disk());
             if (log.isPresent()) {
                 parts.log().set(log.get());
                 LOG.info("{} is in the control plane's group", parts.self());
             }
+            parts.disk().run();
         } catch (InterruptedException unexpected) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
@@ -527,6 +540,18 @@ public final class ControlPlane implements AutoCloseable {
                             + parts.config().data()
                             + " cannot be used",
                     broken);
+        }
+    }
+
+    private static Optional<ReplicatedLog> enterUnlessOut(Bootstrap formation, DiskWatch disk)
+            throws InterruptedException {
+        try {
+            return formation.enter();
+        } catch (LogCorruptedException e) {
+            if (disk.isOut()) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 
@@ -587,6 +612,12 @@ public final class ControlPlane implements AutoCloseable {
         return leader.isPresent() && (!leader.get().equals(id()) || isLeading());
     }
 
+    /// Completes once this member has lost its vote to a disk that went back in time, and the
+    /// others can replace it. It must then be closed and started again.
+    public CompletableFuture<Void> restartDue() {
+        return parts.disk().replaceable();
+    }
+
     /// Transfers the leadership before a graceful shutdown, to avoid an election. Each attempt is
     /// bounded by the election timeout.
     public void handOver() {
@@ -601,5 +632,10 @@ public final class ControlPlane implements AutoCloseable {
     public void close() {
         rpc.setServing(false);
         closing.close();
+        try {
+            parts.disk().moveFilesAside();
+        } catch (IOException e) {
+            LOG.warn("Cannot move the old files aside; the next start tries again", e);
+        }
     }
 }

@@ -37,6 +37,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     private final ControlStateMachine stateMachine;
     private final Console console;
     private final BooleanSupplier stored;
+    private final BooleanSupplier isOut;
     private final Supplier<TlsStatus> tls;
     private final InspectionService own;
     private final boolean holdsLevel;
@@ -45,6 +46,7 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
 
     /// @param stored whether this member has a stored group; its log knows the members only once
     ///   open
+    /// @param isOut whether it has no vote because a disk went back in time
     PeersService(
             ReplicaId self,
             DeferredLog log,
@@ -54,7 +56,9 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
             Supplier<TlsStatus> tls,
             InspectionService own,
             boolean holdsLevel,
-            PeerDirectory directory) {
+            PeerDirectory directory,
+            BooleanSupplier isOut) {
+        this.isOut = isOut;
         this.directory = directory;
         this.holdsLevel = holdsLevel;
         this.own = own;
@@ -75,7 +79,10 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
     /// form a second one.
     @Override
     public void identify(IdentifyRequest request, StreamObserver<IdentifyResponse> reply) {
-        if (!log.isSet() && initialMembers.isEmpty() && stored.getAsBoolean()) {
+        if (!log.isSet()
+                && initialMembers.isEmpty()
+                && stored.getAsBoolean()
+                && !isOut.getAsBoolean()) {
             reply.onError(
                     Status.UNAVAILABLE
                             .withDescription("the log is being opened")
@@ -104,6 +111,14 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
                         .setCluster(stateMachine.state().id().map(ClusterId::value).orElse(0L));
         for (Member member : known.isEmpty() ? initialMembers : known) {
             response.addMembers(member.replica().toString());
+        }
+        if (isOut.getAsBoolean()) {
+            // An empty control plane that finds no members anywhere would form a second group.
+            response.setReverted(true)
+                    .setRunning(false)
+                    .setLeading(false)
+                    .clearMembers()
+                    .addMembers(self.toString());
         }
         directory.configured().forEach(peer -> response.addPeers(peer.toString()));
         directory.voters().forEach(peer -> response.addVoters(peer.toString()));

@@ -52,6 +52,7 @@ public final class ServerChecks {
                 .ifPresent(checks.problems::add);
         checks.problems.addAll(new ArchiveChecks(servers).problems());
         checks.checkLinks();
+        checks.problems.addAll(RevertedDisks.problems(servers));
         return checks.problems;
     }
 

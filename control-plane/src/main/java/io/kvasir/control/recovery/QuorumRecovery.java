@@ -209,7 +209,7 @@ public final class QuorumRecovery {
             throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, obstacle.get());
         }
         List<Survivor> candidates = of(entry.id()).isEmpty() ? ofParent(entry) : of(entry.id());
-        Optional<Survivor> best = best(candidates);
+        Optional<Survivor> best = best(ofOneHistory(candidates));
         PartitionRecovery.Builder description =
                 PartitionRecovery.newBuilder()
                         .setPartition(entry.id().value())
@@ -253,6 +253,15 @@ public final class QuorumRecovery {
                         best.map(Survivor::replica).orElseGet(this::emptiestNode),
                         source,
                         snapshot.now()));
+    }
+
+    /// After a fork, the group continues from a sound replica if it has one. The forked replica's
+    /// node saves the items of the other history, but nobody would save those of this one.
+    private static List<Survivor> ofOneHistory(List<Survivor> candidates) {
+        List<Survivor> sound = candidates.stream().filter(each -> !each.isDamaged()).toList();
+        boolean hasFork =
+                candidates.stream().anyMatch(each -> each.report().getDamage().getForked());
+        return hasFork && !sound.isEmpty() ? sound : candidates;
     }
 
     /// Returns the survivor that loses the least data. Each log entry that it lacks, compared with

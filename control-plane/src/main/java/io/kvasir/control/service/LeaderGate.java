@@ -15,6 +15,7 @@ import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.runtime.time.Timers;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// A guard that lets only the leader serve calls and redirects callers on other members. As an
 /// interceptor, it adds the voters' addresses to the leader's responses.
@@ -22,11 +23,17 @@ public final class LeaderGate implements ServerInterceptor {
     private final ReplicatedLog log;
     private final MemberAddresses addresses;
     private final Timers timers;
+    private volatile Supplier<Optional<String>> reverted = Optional::empty;
 
     public LeaderGate(ReplicatedLog log, MemberAddresses addresses, Timers timers) {
         this.timers = timers;
         this.log = log;
         this.addresses = addresses;
+    }
+
+    /// @param id this member's id while it has no vote because a disk went back in time
+    public void reportReverted(Supplier<Optional<String>> id) {
+        reverted = id;
     }
 
     public boolean isLeading() {
@@ -55,6 +62,12 @@ public final class LeaderGate implements ServerInterceptor {
                     public void sendHeaders(Metadata headers) {
                         headers.put(LeaderTrailer.VOTERS, isLeading() ? voterAddresses() : "");
                         super.sendHeaders(headers);
+                    }
+
+                    @Override
+                    public void close(Status status, Metadata trailers) {
+                        reverted.get().ifPresent(id -> trailers.put(LeaderTrailer.REVERTED, id));
+                        super.close(status, trailers);
                     }
                 },
                 request);

@@ -71,7 +71,8 @@ class PeersServiceTest {
                 new InspectionService(
                         "control-plane", "cp1", Metrics.registry("control-plane", "cp1")),
                 false,
-                peers);
+                peers,
+                () -> false);
     }
 
     private void identify(PeersService service) {

@@ -21,13 +21,16 @@ public record Server<C>(String name, Function<Settings, C> parse, Start<C> start
             new Server<>(
                     "control-plane",
                     ControlPlaneConfig::from,
-                    config -> {
-                        ControlPlane plane = ControlPlane.start(config);
-                        return () -> {
-                            plane.handOver();
-                            plane.close();
-                        };
-                    });
+                    config ->
+                            Restarting.start(() -> {
+                                ControlPlane plane = ControlPlane.start(config);
+                                return new Restarting.Run(
+                                        () -> {
+                                            plane.handOver();
+                                            plane.close();
+                                        },
+                                        plane.restartDue());
+                            }));
     public static final Server<NodeConfig> NODE = node(StorageNode::start);
     public static final Server<RouterConfig> ROUTER =
             new Server<>("router", RouterConfig::from, Router::start);
@@ -43,13 +46,16 @@ public record Server<C>(String name, Function<Settings, C> parse, Start<C> start
         return new Server<>(
                 "node",
                 NodeConfig::from,
-                config -> {
-                    StorageNode node = start.apply(config);
-                    return () -> {
-                        node.handOver();
-                        node.close();
-                    };
-                });
+                config ->
+                        Restarting.start(() -> {
+                            StorageNode node = start.apply(config);
+                            return new Restarting.Run(
+                                    () -> {
+                                        node.handOver();
+                                        node.close();
+                                    },
+                                    node.restartDue());
+                        }));
     }
 
     /// @throws io.kvasir.runtime.settings.SettingsException if a setting is unknown or invalid

@@ -138,7 +138,6 @@ public final class ActionExecutor {
                             || assignments.gone().contains(partition)
                     : wanted.released()) {
                 replicas.remove(partition);
-                LOG.info("partition {} was damaged here and is replaced", partition);
             }
         }
     }

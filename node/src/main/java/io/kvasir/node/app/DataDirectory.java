@@ -6,6 +6,8 @@ import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
+import io.kvasir.replication.age.AgeFiles;
+import io.kvasir.replication.ratis.storage.GroupFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -33,6 +35,7 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
     private static final String CLUSTER = "cluster";
     private static final String LEVEL = "level";
     private static final String STORAGE = "storage";
+    private static final String REVERTED = "reverted";
 
     /// The property for the Raft port, recorded once the log directory has been initialized.
     static final String RAFT_PORT = "raft-port";
@@ -57,8 +60,10 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
             FileChannel lock = lock(root);
             try {
                 DurableFiles.syncDirectory(root);
-                Properties identity = identity(root, node, deployment, random);
-                return new DataDirectory(root, lock, identity);
+                DataDirectory directory =
+                        new DataDirectory(root, lock, identity(root, node, deployment, random));
+                directory.renewIfReverted(random);
+                return directory;
             } catch (IOException | RuntimeException e) {
                 lock.close();
                 throw e;
@@ -104,8 +109,7 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
             Files.createDirectories(store(root));
             Files.createDirectories(raft(root));
             identity.setProperty(NODE, node.value());
-            identity.setProperty(
-                    STORAGE, String.format("%012x", random.nextLong() & 0xFFFF_FFFF_FFFFL));
+            identity.setProperty(STORAGE, newStorageId(random));
             write(file, identity);
             return identity;
         }
@@ -159,6 +163,39 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             return entries.iterator().hasNext();
         }
+    }
+
+    private static String newStorageId(RandomGenerator random) {
+        return String.format("%012x", random.nextLong() & 0xFFFF_FFFF_FFFFL);
+    }
+
+    /// Gives a disk that went back in time a new storage id, which makes it a new member of every
+    /// group. Its replicas stay as damaged ones, until their groups have a quorum without them, or
+    /// an operator recovers from them. The verdict goes last, so a crash only repeats the steps.
+    private void renewIfReverted(RandomGenerator random) throws IOException {
+        AgeFiles ages = new AgeFiles(raft());
+        if (ages.isReverted()) {
+            new GroupFiles(raft()).doubtAll();
+            identity.setProperty(STORAGE, newStorageId(random));
+            identity.setProperty(REVERTED, "true");
+            writeIdentity();
+            ages.reset();
+        }
+    }
+
+    /// Whether it may still have replicas from before it went back in time.
+    boolean wasReverted() {
+        return identity.containsKey(REVERTED);
+    }
+
+    void forgetRevert() {
+        if (identity.remove(REVERTED) != null) {
+            writeIdentity();
+        }
+    }
+
+    Path forkedItems() {
+        return root.resolve("forked");
     }
 
     StorageId storageId() {

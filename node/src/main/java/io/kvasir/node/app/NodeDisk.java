@@ -1,9 +1,11 @@
 package io.kvasir.node.app;
 
+import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.node.app.StorageNode.Hooks;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.replica.ChangeLogQuota;
+import io.kvasir.node.replica.ForkedItems;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.replica.Salvager;
 import io.kvasir.node.store.Compactor;
@@ -69,7 +71,12 @@ final class NodeDisk {
 
     Salvager newSalvager(Replicas replicas) {
         return new Salvager(
-                replicas, rocks::salvage, new SegmentSalvage(runtime.directory().raft()));
+                replicas,
+                rocks::salvage,
+                new SegmentSalvage(runtime.directory().raft()),
+                new ForkedItems(
+                        runtime.directory().forkedItems(),
+                        () -> !monitor.pressure().isAtLeast(DiskPressure.LOW)));
     }
 
     long indexBacklogBytesMax() {

@@ -26,6 +26,7 @@ import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
 import io.kvasir.replication.ratis.RatisReplicationServer;
 import io.kvasir.replication.ratis.transport.PeerTls;
+import io.kvasir.routing.ControlPlaneCalls;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsMode;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -62,6 +64,7 @@ final class ReplicaHost {
     private final NodeDisk disk;
     private final ClusterView cluster;
     private final HeartbeatLoop heartbeats;
+    private final RatisReplicationServer raft;
     private final int raftPort;
     private final RaftMetrics raftMetrics;
     private final BusyTime lookups;
@@ -89,7 +92,7 @@ final class ReplicaHost {
         raftMetrics = new RaftMetrics(runtime.registry());
         // These threads must outlive the logs, which use them to fail writes at shutdown.
         ExecutorService proposers = threads.pool("proposer-", PROPOSER_THREADS);
-        RatisReplicationServer raft = runtime.own(startRaft(faults));
+        raft = runtime.own(startRaft(faults));
         raftPort = raft.port();
         runtime.directory().remember(DataDirectory.RAFT_PORT, raftPort);
         lookups = new BusyTime(threads.elastic("store-lookup-", LOOKUP_THREADS), System::nanoTime);
@@ -115,7 +118,33 @@ final class ReplicaHost {
         executor = newExecutor(hooks);
         disk.startReclaiming(replicas);
         salvager = disk.newSalvager(replicas);
+        watchDisk();
         replicas.openStored();
+    }
+
+    /// The first exchange of ages precedes the replicas' first votes.
+    private void watchDisk() {
+        runtime.inspection()
+                .addCheck(check ->
+                        check.setReverted(
+                                        raft.ages().isReverted()
+                                                || runtime.directory().wasReverted())
+                                .addAllForks(salvager.forks()));
+        if (cluster.hasControlPlane()) {
+            var calls =
+                    new ControlPlaneCalls(
+                            runtime.config().controlPlanes(), runtime.tls().credentials());
+            Witnesses witnesses = runtime.own(new Witnesses(raft.ages(), calls));
+            if (!raft.stored().isEmpty()) {
+                witnesses.tick();
+            }
+            threads.every(threads.loop("witness-"), Witnesses.TICK, witnesses::tick);
+        }
+    }
+
+    /// Completes once the disk is known to have gone back in time, and the replicas have stopped.
+    CompletableFuture<Void> reverted() {
+        return raft.reverted();
     }
 
     private RatisReplicationServer startRaft(FaultHandler faults) throws IOException {
@@ -250,9 +279,15 @@ final class ReplicaHost {
         runtime.own(replicas.pacer());
     }
 
-    /// Carries out one round of assignments.
+    /// Carries out one round of assignments. None applies to a storage id that is about to end.
     void reconcile() {
+        if (raft.ages().isReverted()) {
+            return;
+        }
         executor.round(System.nanoTime());
+        if (replicas.stopped().isEmpty()) {
+            runtime.directory().forgetRevert();
+        }
     }
 
     /// Transfers all leaderships, and waits for a bounded time.

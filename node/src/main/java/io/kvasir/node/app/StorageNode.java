@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -268,6 +269,12 @@ public final class StorageNode implements AutoCloseable {
 
     MeterRegistry meters() {
         return runtime.registry();
+    }
+
+    /// Completes once the node's disk is known to have gone back in time. It then serves nothing
+    /// until it is closed and started again, which gives it a new storage id.
+    public CompletableFuture<Void> restartDue() {
+        return host.reverted();
     }
 
     /// Transfers all leaderships before a graceful shutdown, to avoid elections. The wait is

@@ -8,6 +8,7 @@ import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.replication.Fork;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
@@ -201,6 +202,14 @@ public final class ReplicaStorage {
     /// Whether a replica of the partition has been removed from this disk.
     boolean wasRemoved(PartitionId partition) {
         return server.wasRemoved(group(partition));
+    }
+
+    Fork fork(PartitionId partition) {
+        return server.fork(group(partition));
+    }
+
+    void forkSaved(PartitionId partition) {
+        server.forkSaved(group(partition));
     }
 
     int replicaCapacity() {

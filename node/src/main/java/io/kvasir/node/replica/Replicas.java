@@ -13,6 +13,7 @@ import io.kvasir.node.proposer.ProposerFactory;
 import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.PartitionStore;
+import io.kvasir.replication.Fork;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
@@ -279,8 +280,12 @@ public final class Replicas {
     }
 
     /// Stops a replica and deletes its log, then its data. Idempotent. Pending split children are
-    /// created first, and no parent may recreate this replica afterwards.
+    /// created first, and no parent may recreate this replica afterwards. A forked replica stays
+    /// until the [Salvager] has saved its items.
     public synchronized void remove(PartitionId partition) {
+        if (storage.fork(partition) == Fork.UNSAVED) {
+            return;
+        }
         storage.moveSteps().reached(Step.LEAVING, partition);
         Replica leaving = running.get(partition);
         if (leaving != null) {
@@ -333,6 +338,10 @@ public final class Replicas {
                 .filter(each -> each.quarantine().isPresent())
                 .forEach(each -> damaged.add(each.partition()));
         return damaged;
+    }
+
+    ReplicaStorage storage() {
+        return storage;
     }
 
     /// Quarantines the replicas whose stores have found corruption by themselves. Does not block.

@@ -4,12 +4,15 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreSalvage;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.replication.Fork;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.LogSalvage;
+import io.kvasir.replication.ReplicaStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +21,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A node's background work on its damaged replicas. It surveys each, so that an operator can see
-/// what a recovery would lose, and salvages those that the operator has confirmed.
+/// what a recovery would lose, and salvages those that the operator has confirmed. It also saves
+/// the items of those that have forked.
 public final class Salvager {
     private static final Logger LOG = LoggerFactory.getLogger(Salvager.class);
 
@@ -33,6 +38,9 @@ public final class Salvager {
     private final BiFunction<PartitionId, BooleanSupplier, Optional<StoreSalvage>> stores;
     private final LogSalvage logs;
     private final Map<PartitionId, ReplicaReport> surveys = new ConcurrentHashMap<>();
+    private final ForkedItems forkedItems;
+    private volatile List<String> forks = List.of();
+    private volatile Set<PartitionId> forked = Set.of();
     private int paused;
 
     private interface Step {
@@ -43,7 +51,9 @@ public final class Salvager {
     public Salvager(
             Replicas replicas,
             BiFunction<PartitionId, BooleanSupplier, Optional<StoreSalvage>> stores,
-            LogSalvage logs) {
+            LogSalvage logs,
+            ForkedItems forkedItems) {
+        this.forkedItems = forkedItems;
         this.replicas = replicas;
         this.stores = stores;
         this.logs = logs;
@@ -55,6 +65,7 @@ public final class Salvager {
             paused--;
             return;
         }
+        saveForks();
         replicas.drainSalvages(salvage ->
                 run(
                         salvage.seed().survivor().orElseThrow(),
@@ -66,6 +77,40 @@ public final class Salvager {
                 run(partition, source -> surveys.put(partition, source.survey()));
             }
         }
+    }
+
+    private void saveForks() {
+        ReplicaStorage storage = replicas.storage();
+        for (Replica each : replicas.all()) {
+            if (each.status().role() == ReplicaStatus.Role.STOPPED
+                    && storage.fork(each.partition()) != Fork.NONE) {
+                each.quarantine(new CorruptionException("its group continues another history"));
+            }
+        }
+        forked =
+                replicas.damaged().stream()
+                        .filter(each -> storage.fork(each) != Fork.NONE)
+                        .collect(Collectors.toSet());
+        List<PartitionId> unsaved =
+                forked.stream().filter(each -> storage.fork(each) == Fork.UNSAVED).toList();
+        forks =
+                unsaved.isEmpty()
+                        ? forkedItems.list()
+                        : List.of(forkedItems.directory().toString());
+        for (PartitionId partition : unsaved) {
+            BackgroundPacer.Task task = replicas.pacer().begin(Priority.NORMAL);
+            run(
+                    partition,
+                    _ -> {
+                        forkedItems.save(storage.stores().open(partition), logs, task::pause);
+                        storage.forkSaved(partition);
+                    });
+        }
+    }
+
+    /// The directories with items that the cluster lacks. Does not block.
+    public List<String> forks() {
+        return forks;
     }
 
     private void run(PartitionId partition, Step step) {
@@ -95,7 +140,9 @@ public final class Salvager {
     private ReplicaReport report(PartitionId partition) {
         ReplicaReport.Builder report =
                 surveys.getOrDefault(partition, ReplicaReport.getDefaultInstance()).toBuilder();
-        report.setPartition(partition.value()).setDamage(report.getDamage());
+        report.setPartition(partition.value())
+                .getDamageBuilder()
+                .setForked(forked.contains(partition));
         Replica running = replicas.get(partition);
         if (running != null) {
             // A running replica has kept replicating since the survey, so report its current

@@ -22,6 +22,9 @@ import io.kvasir.routing.rpc.UnaryCall;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -153,6 +156,7 @@ public final class ControlPlaneClient implements AutoCloseable {
         private final boolean write;
         private final Deadline deadline;
         private final CompletableFuture<R> reply = new CompletableFuture<>();
+        private final Set<String> reverted = new TreeSet<>();
         private int failures;
         private int redirects;
         private int timeouts;
@@ -184,6 +188,16 @@ public final class ControlPlaneClient implements AutoCloseable {
                             .thenAccept(result -> ended(at, result));
         }
 
+        private void giveUp(RequestFailure last) {
+            String cause =
+                    "no control plane leader could be found, and a disk that went back in time has taken the vote of ";
+            RequestFailure failure =
+                    reverted.isEmpty()
+                            ? last
+                            : RequestFailure.of(last.code(), cause + String.join(", ", reverted));
+            reply.completeExceptionally(failure.toException());
+        }
+
         private void ended(String at, CallResult<R> result) {
             switch (result) {
                 case CallResult.Responded<R> responded -> reply.complete(responded.reply());
@@ -193,6 +207,9 @@ public final class ControlPlaneClient implements AutoCloseable {
 
         private void failed(String at, CallResult.Failed<R> failed) {
             @Nullable String leader = leaderIn(failed);
+            Optional.ofNullable(failed.status().getTrailers())
+                    .map(each -> each.get(LeaderTrailer.REVERTED))
+                    .ifPresent(reverted::add);
             RequestFailure failure =
                     leader == null
                             ? RetryRules.failureOf(failed, write)
@@ -224,13 +241,13 @@ public final class ControlPlaneClient implements AutoCloseable {
             long pause = backoff.pauseNanos(failures, random);
             if (deadline.timeRemaining(TimeUnit.NANOSECONDS) <= pause) {
                 // An earlier failure is more informative than an attempt cut short by the deadline.
-                reply.completeExceptionally(reason.toException());
+                giveUp(reason);
                 return;
             }
             try {
                 var unused = timer.schedule(this::attempt, pause, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException closing) {
-                reply.completeExceptionally(reason.toException());
+                giveUp(reason);
             }
         }
     }

@@ -20,6 +20,7 @@ import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.StorageGrpc;
+import io.kvasir.proto.internal.v1.WitnessGrpc;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
@@ -55,6 +56,7 @@ final class RoleRules extends ServerTransportFilter implements ServerInterceptor
                     Map.entry(InspectionGrpc.SERVICE_NAME, Role.MEMBER),
                     Map.entry(ControlPlaneGrpc.SERVICE_NAME, Role.MEMBER),
                     Map.entry(ControlPeersGrpc.SERVICE_NAME, Role.MEMBER),
+                    Map.entry(WitnessGrpc.SERVICE_NAME, Role.MEMBER),
                     Map.entry(ReplicaTransferGrpc.SERVICE_NAME, Role.MEMBER));
 
     private static final Map<String, Role> METHODS = methods();
