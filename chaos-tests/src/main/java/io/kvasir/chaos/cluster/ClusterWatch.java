@@ -173,6 +173,28 @@ public final class ClusterWatch implements AutoCloseable {
                                 .orElse(Optional.of("no control plane leader responds")));
     }
 
+    /// Waits for a status in which a check finds no problem, and returns it.
+    ///
+    /// @throws IllegalStateException on timeout
+    public DescribeClusterResponse requireStatus(
+            long millisMax, Function<DescribeClusterResponse, Optional<String>> check) {
+        List<DescribeClusterResponse> seen = new ArrayList<>();
+        Optional<String> problem =
+                await(
+                        millisMax,
+                        () -> {
+                            seen.clear();
+                            now().ifPresent(seen::add);
+                            return seen.isEmpty()
+                                    ? Optional.of("no control plane leader responds")
+                                    : check.apply(seen.getFirst());
+                        });
+        if (problem.isPresent()) {
+            throw new IllegalStateException(problem.get());
+        }
+        return seen.getFirst();
+    }
+
     /// Waits until the control plane considers no node slow.
     ///
     /// @return the remaining problem on timeout

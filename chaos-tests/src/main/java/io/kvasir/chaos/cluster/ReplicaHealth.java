@@ -4,6 +4,7 @@ import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.proto.v1.ReplicaStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -70,6 +71,43 @@ public final class ReplicaHealth {
                 .allMatch(partition ->
                         2 * soundBesides(node, partition, entriesBehindMax)
                                 > partition.getPartition().getReplicasCount());
+    }
+
+    /// Why the cluster has not yet replaced a killed node as the leader of its partitions.
+    public static Optional<String> stillReliesOn(String node, DescribeClusterResponse cluster) {
+        if (cluster.getNodesList().stream()
+                .anyMatch(each -> each.getAlive() && each.getNode().getId().equals(node))) {
+            return Optional.of(node + " counts as alive");
+        }
+        return cluster.getPartitionsList().stream()
+                .filter(each ->
+                        each.getAppliedIndex() == 0
+                                || List.of("", node).contains(each.getPartition().getLeader()))
+                .map(each -> "partition " + each.getPartition().getId() + " has no new leader")
+                .findFirst();
+    }
+
+    /// The first replica on another node that has not applied all that its leader had applied at an
+    /// earlier time.
+    public static Optional<String> lagsBehind(
+            DescribeClusterResponse earlier, String node, DescribeClusterResponse cluster) {
+        for (PartitionStatus partition : cluster.getPartitionsList()) {
+            long id = partition.getPartition().getId();
+            long target =
+                    earlier.getPartitionsList().stream()
+                            .filter(each -> each.getPartition().getId() == id)
+                            .mapToLong(PartitionStatus::getAppliedIndex)
+                            .findAny()
+                            .orElse(0);
+            for (String replica : partition.getPartition().getReplicasList()) {
+                if (!replica.startsWith(node + ".")
+                        && !serves(partition, replica, partition.getAppliedIndex() - target)) {
+                    return Optional.of(
+                            "partition " + id + ": replica " + replica + " lacks entry " + target);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static long soundBesides(

@@ -58,7 +58,10 @@ public final class FaultDriver {
                     FaultKind.DISK_FULL,
                     FaultKind.PACKET_LOSS,
                     FaultKind.MACHINE_WIPE,
-                    FaultKind.MACHINE_MOVE);
+                    FaultKind.MACHINE_MOVE,
+                    FaultKind.MACHINE_REVERT,
+                    FaultKind.MACHINE_REVERT_OUTAGE,
+                    FaultKind.MACHINE_TAKE_OVER);
 
     private static final Duration LONG_RUN = Duration.ofMinutes(10);
     private static final int UNPAIRED_ONE_IN = 3;

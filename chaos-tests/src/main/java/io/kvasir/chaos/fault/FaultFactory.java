@@ -74,6 +74,11 @@ final class FaultFactory {
             return Optional.of(
                     "with --machines, routers and control planes share the faults of their nodes");
         }
+        // After a take-over, the manual has the operator add the region's replicas again.
+        if (kind == FaultKind.MACHINE_TAKE_OVER
+                && cluster.nodes().getFirst().hasSetting("region-address")) {
+            return Optional.of("cannot be combined with --regions");
+        }
         return missing(kind, kind.needs(), cluster);
     }
 
@@ -155,7 +160,21 @@ final class FaultFactory {
         if (kind.needs() == Needs.NETWORK) {
             return network.orElseThrow().make(kind);
         }
-        return makeWithoutNetwork(kind);
+        return kind.needs() == Needs.MACHINES ? makeForMachines(kind) : makeWithoutNetwork(kind);
+    }
+
+    private Fault makeForMachines(FaultKind kind) {
+        MachineHealing whole = new MachineHealing(cluster, watch, healing);
+        MachineRevertFault revert = new MachineRevertFault(cluster, whole, processes, random);
+        return switch (kind) {
+            case MACHINE_WIPE -> new MachineWipeFault(cluster, whole).make(processes, random);
+            case MACHINE_MOVE -> machine.moved(cluster.backend());
+            case MACHINE_REVERT -> revert.alone();
+            case MACHINE_REVERT_OUTAGE -> revert.duringOutage();
+            case MACHINE_TAKE_OVER ->
+                    new TakeOverFault(cluster, watch, whole, processes).make(random);
+            default -> throw new IllegalArgumentException(kind + " is no fault of machines");
+        };
     }
 
     private Fault makeWithoutNetwork(FaultKind kind) {
@@ -178,9 +197,6 @@ final class FaultFactory {
             case RESTART -> processes.restarted(aim.node());
             case ROLLING_RESTART -> processes.rolling();
             case WIPE -> processes.wiped(aim.node());
-            case MACHINE_WIPE ->
-                    new MachineWipeFault(cluster, watch, healing).make(processes, random);
-            case MACHINE_MOVE -> machine.moved(cluster.backend());
             case COPY_DISTURBED -> processes.wipedAndDisturbed(aim.follower());
             case TORN_LOG -> processes.tornLog();
             case FLIPPED_LOG -> processes.flippedLog();

@@ -28,6 +28,12 @@ public enum FaultKind {
     WIPE(Needs.NOTHING, "a node loses its disk"),
     MACHINE_WIPE(Needs.MACHINES, "a machine loses its whole directory, and replaces itself"),
     MACHINE_MOVE(Needs.MACHINES, "a machine restarts at another address, and later returns"),
+    MACHINE_REVERT(Needs.MACHINES, "a machine is restored from a snapshot of its disk"),
+    MACHINE_REVERT_OUTAGE(
+            Needs.MACHINES,
+            "the same, and it starts with a lagging machine while the third is off"),
+    MACHINE_TAKE_OVER(
+            Needs.MACHINES, "two voters are lost for good; the survivors take over, and two join"),
     COPY_DISTURBED(
             Needs.NOTHING,
             "a node loses its disk, and a leader is killed during snapshot transfer"),
@@ -208,6 +214,8 @@ public enum FaultKind {
                     PAUSE_MAJORITY,
                     ROLLING_RESTART,
                     COPY_DISTURBED,
+                    MACHINE_REVERT_OUTAGE,
+                    MACHINE_TAKE_OVER,
                     REJOIN,
                     DISK_OUTAGE,
                     POWER_CUT_ALL,
@@ -227,6 +235,9 @@ public enum FaultKind {
         return switch (this) {
             case WIPE,
                     MACHINE_WIPE,
+                    MACHINE_REVERT,
+                    MACHINE_REVERT_OUTAGE,
+                    MACHINE_TAKE_OVER,
                     COPY_SLOW,
                     COPY_DISTURBED,
                     TORN_LOG,

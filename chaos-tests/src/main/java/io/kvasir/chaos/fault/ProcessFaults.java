@@ -157,6 +157,11 @@ final class ProcessFaults {
                 () -> "");
     }
 
+    /// Precedes the loss of a replica, which must not leave a corrupt one as the last copy.
+    void mendTables() throws IOException {
+        corruption.mendTables();
+    }
+
     Fault wiped(ServerProcess node) {
         return new Fault(
                 node.name(),

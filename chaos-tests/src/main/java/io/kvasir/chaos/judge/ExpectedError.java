@@ -31,6 +31,13 @@ enum ExpectedError {
     /// Corruption may be read much later. A store that is dropped because of it leaves its log
     /// behind.
     DAMAGED_TABLE("[Dd]amaged|Corruption|has a log but no store", FaultKind.FLIPPED_TABLE),
+    /// A reverted node gives up its replicas. Only the first target is reverted.
+    REVERTED_DISK(
+            "is damaged and is not started",
+            FaultKind.MACHINE_REVERT,
+            FaultKind.MACHINE_REVERT_OUTAGE),
+    /// A survivor's new control plane is empty until the take-over has filled it.
+    EMPTY_CONTROL_PLANE("logger=MapWatcher .* has the map of cluster", FaultKind.MACHINE_TAKE_OVER),
     /// A build that may not open the data exits, and its peers exclude it. The first release also
     /// logs an error when a peer calls a replica that is closing.
     OTHER_BUILD(
@@ -63,9 +70,10 @@ enum ExpectedError {
     }
 
     private boolean is(LoggedError complaint, FaultRecord fault) {
+        List<String> targets = List.of(fault.target().split(", "));
         return kinds.contains(fault.kind())
                 && (fault.kind() == FaultKind.UPGRADE
-                        || List.of(fault.target().split(", ")).contains(complaint.server()))
+                        || (this == REVERTED_DISK ? targets.subList(0, 1) : targets).contains(complaint.server()))
                 && complaint.seenNanos() >= fault.injectedNanos()
                 && (this == DAMAGED_TABLE
                         || complaint.seenNanos() - fault.healedNanos() <= SETTLED_NANOS);

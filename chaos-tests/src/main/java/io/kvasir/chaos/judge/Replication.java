@@ -99,8 +99,10 @@ public final class Replication {
                     default -> lost > 0 && fault.names(node);
                 };
         // A fault that destroys data lasts through the rebuild, which it must not excuse.
-        long endNanos =
-                fault.kind().destroys() && lost == 1 ? fault.injectedNanos() : fault.healedNanos();
+        // A revert destroys it only some time after its injection.
+        boolean endsAtOnce =
+                fault.kind().destroys() && lost == 1 && fault.kind() != FaultKind.MACHINE_REVERT;
+        long endNanos = endsAtOnce ? fault.injectedNanos() : fault.healedNanos();
         // A corrupt block may be read at any later time.
         boolean lingers = fault.kind() == FaultKind.FLIPPED_TABLE;
         return reaches

@@ -36,6 +36,17 @@ class ReplicaHealthTest {
     }
 
     @Test
+    void survivorsMustHaveWhatTheirLeaderHadApplied() {
+        List<String> held = List.of("n1.a", "n2.b", "n3.c");
+        DescribeClusterResponse earlier = cluster(held, List.of("n2.b"));
+        assertThat(ReplicaHealth.lagsBehind(earlier, "n1", earlier).orElseThrow()).contains("n3.c");
+
+        var later = cluster(held, List.of("n2.b", "n3.c")).toBuilder();
+        later.getPartitionsBuilder(0).setAppliedIndex(APPLIED + 500);
+        assertThat(ReplicaHealth.lagsBehind(earlier, "n1", later.build())).isEmpty();
+    }
+
+    @Test
     void replicaIsUnhealthyUnlessItsLeaderConfirmsIt() {
         List<String> held = List.of("n1.a", "n2.b", "n3.c");
         DescribeClusterResponse.Builder cluster = cluster(held, held).toBuilder();

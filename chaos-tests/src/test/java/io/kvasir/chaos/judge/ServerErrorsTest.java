@@ -103,6 +103,24 @@ class ServerErrorsTest {
                 .isTrue();
     }
 
+    @Test
+    void onlyTheRevertedMachineMayGiveUpItsReplicas() {
+        String text = "level=ERROR msg=\"partition p3 is damaged and is not started";
+        List<FaultRecord> revert =
+                List.of(
+                        new FaultRecord(
+                                FaultKind.MACHINE_REVERT_OUTAGE,
+                                "machine-2, machine-1, machine-3",
+                                100 * S,
+                                110 * S,
+                                "",
+                                Optional.empty()));
+        assertThat(ExpectedError.explains(new LoggedError("machine-2", 105 * S, text), revert))
+                .isTrue();
+        assertThat(ExpectedError.explains(new LoggedError("machine-3", 105 * S, text), revert))
+                .isFalse();
+    }
+
     private static Verdict logged(String server, long second, String text) {
         return ServerErrors.check(
                 1, List.of(), List.of(new LoggedError(server, second * S, text)), List.of(FAULT));

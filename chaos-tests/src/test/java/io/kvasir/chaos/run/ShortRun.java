@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A short run that must pass every checker. Its seed is fixed; `kvasir verify` tries new ones.
 ///
@@ -19,6 +20,12 @@ record ShortRun(Seed seed, Path report) {
     private static final Seed SEED = new Seed(33).fork("test");
 
     static ShortRun passed(Path directory, double minutes, String faults, BackendKind backend)
+            throws Exception {
+        return passed(directory, minutes, faults, backend, Topology.ONE_REGION);
+    }
+
+    static ShortRun passed(
+            Path directory, double minutes, String faults, BackendKind backend, Topology topology)
             throws Exception {
         List<String> reported = Collections.synchronizedList(new ArrayList<>());
         Path report = directory.resolve("report");
@@ -34,15 +41,16 @@ record ShortRun(Seed seed, Path report) {
                         backend,
                         3,
                         8,
-                        200,
+                        topology.machines() ? 30 : 200,
                         5_000,
                         List.of(),
                         Optional.empty(),
                         /* tlsRollout= */ false,
                         /* allFeatures= */ false,
                         /* leaderLeases= */ false,
-                        Topology.ONE_REGION);
-        Verdicts judgement = new VerifyRun(options, reported::add).run();
+                        topology);
+        Consumer<String> log = reported::add;
+        Verdicts judgement = new VerifyRun(options, log.andThen(System.out::println)).run();
         assertThat(judgement.passes())
                 .as("seed %s, %s; %s", SEED, judgement.verdicts(), reported)
                 .isTrue();

@@ -190,7 +190,20 @@ public final class ServerProcess {
                         ? launch.build().toolCommand(javaOptions())
                         : launch.build().command(javaOptions()));
         command.addAll(arguments());
-        ProcessBuilder builder = process.builder(command);
+        return withEnvironment(process.builder(command)).start().pid();
+    }
+
+    /// Prepares a `kvasir` command that runs where the server does, with its build and variables.
+    public ProcessBuilder command(List<String> arguments) {
+        List<String> command = new ArrayList<>(launch.prefix());
+        command.addAll(
+                launch.build().toolCommand(TrialJvm.options(List.of("-XX:TieredStopAtLevel=1"))));
+        command.add(Build.MAIN_CLASS);
+        command.addAll(arguments);
+        return withEnvironment(new ProcessBuilder(command));
+    }
+
+    private ProcessBuilder withEnvironment(ProcessBuilder builder) {
         // Settings come from the file: an inherited variable would apply to all servers.
         builder.environment()
                 .keySet()
@@ -200,7 +213,7 @@ public final class ServerProcess {
             builder.environment().put("KVASIR_DATA", data().toString());
             builder.environment().put("KVASIR_STATE", directory.resolve("state").toString());
         }
-        return builder.start().pid();
+        return builder;
     }
 
     /// Prepares a command that runs as the server does: detached, and with its output in the log.
