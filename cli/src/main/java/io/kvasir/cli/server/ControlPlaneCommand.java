@@ -11,8 +11,10 @@ import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -26,6 +28,11 @@ import picocli.CommandLine.Parameters;
 public final class ControlPlaneCommand extends ServerCommand<ControlPlaneConfig> {
     public ControlPlaneCommand(Screen screen) {
         super(screen, Server.CONTROL_PLANE);
+    }
+
+    @Override
+    Optional<Path> dataDirectory(ControlPlaneConfig config) {
+        return Optional.of(config.data());
     }
 
     @Command(name = "list", description = "List the voters.", mixinStandardHelpOptions = true)

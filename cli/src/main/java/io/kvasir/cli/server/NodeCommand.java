@@ -15,6 +15,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.runtime.settings.Settings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,6 +43,11 @@ public final class NodeCommand extends ServerCommand<NodeConfig> {
 
     public NodeCommand(Screen screen) {
         super(screen, Server.NODE);
+    }
+
+    @Override
+    Optional<Path> dataDirectory(NodeConfig config) {
+        return Optional.of(config.data());
     }
 
     @Command(

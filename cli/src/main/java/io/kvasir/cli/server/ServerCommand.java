@@ -3,6 +3,7 @@ package io.kvasir.cli.server;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.launcher.Server;
+import io.kvasir.machine.MembershipRecord;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
@@ -78,6 +79,11 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
                                                 + safeguard.property()
                                                 + "): it can lose data and return wrong results"));
         if (!showOnly) {
+            Optional<Path> state = MembershipRecord.namedState(System.getenv());
+            Optional<Path> data = dataDirectory(config);
+            if (state.isPresent() && data.isPresent()) {
+                new DataMounts(state.get(), data.get()).check();
+            }
             LibraryLogs.join();
             if (warmUp.isPositive()) {
                 WarmUp.run(warmUp, Path.of(System.getProperty("java.io.tmpdir")));
@@ -89,6 +95,11 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
                     () -> screen.out().println(server.name() + " has stopped"));
         }
         return 0;
+    }
+
+    /// Empty for a server that stores nothing of its own.
+    Optional<Path> dataDirectory(C config) {
+        return Optional.empty();
     }
 
     /// Parses `--key=value` and `--key value` as settings. The server validates the keys.
