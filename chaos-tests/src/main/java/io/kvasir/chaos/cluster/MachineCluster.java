@@ -141,14 +141,19 @@ public record MachineCluster(DisposableCluster cluster) {
         return cluster.backend().mounts().reached(machine.data());
     }
 
-    /// Runs `kvasir machine take-over --apply` on all survivors at once, as the manual says. No
-    /// flag allows it to give up anything. Its output is kept beside each machine's log.
+    /// Runs `kvasir machine take-over --apply` on all survivors at once, as the manual says. It may
+    /// give up no keys and no tables. Its output is kept beside each machine's log.
     ///
     /// @throws IllegalStateException if a command fails
     public void takeOver(List<ServerProcess> survivors, Duration limit)
             throws IOException, InterruptedException {
         List<String> arguments =
-                List.of("machine", "take-over", "--apply", "--time-limit=" + limit.toSeconds());
+                List.of(
+                        "machine",
+                        "take-over",
+                        "--apply",
+                        "--accept-old-users",
+                        "--time-limit=" + limit.toSeconds());
         List<Process> commands = new ArrayList<>();
         try {
             for (ServerProcess each : survivors) {

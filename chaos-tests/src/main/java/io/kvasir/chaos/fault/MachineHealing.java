@@ -21,6 +21,13 @@ record MachineHealing(DisposableCluster cluster, ClusterWatch watch, Healing hea
     static final Duration TIMEOUT = Duration.ofMinutes(3);
     static final Duration POLL = Duration.ofMillis(500);
 
+    private static final List<String> LOST_VOTES =
+            List.of(
+                    "too-few-control-planes",
+                    "control-plane-down",
+                    "disk-reverted",
+                    "history-forked");
+
     /// Has the cluster accept a new join secret, with which these machines start from now on. Lists
     /// the present addresses, because other faults may have changed them.
     void giveJoinSecret(List<ServerProcess> machines) throws IOException {
@@ -89,10 +96,9 @@ record MachineHealing(DisposableCluster cluster, ClusterWatch watch, Healing hea
                 watch.awaitHealth(
                         TIMEOUT.toMillis(),
                         report ->
-                                ClusterWatch.reason(report, "too-few-control-planes")
-                                        .or(() ->
-                                                ClusterWatch.reason(
-                                                        report, "control-plane-down"))));
+                                LOST_VOTES.stream()
+                                        .flatMap(code -> ClusterWatch.reason(report, code).stream())
+                                        .findFirst()));
     }
 
     private static void require(Optional<String> lacks) {
