@@ -33,7 +33,6 @@ import io.kvasir.replication.ratis.transport.LogConnections;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -425,71 +424,12 @@ public final class RatisReplicationServer implements ReplicationServer {
         if (ages.isReverted() || files.fork(group) != Fork.NONE) {
             throw new LogCorruptedException(group, "a disk of its group has gone back in time");
         }
-        GroupFiles.Entry entry =
-                files.read(group)
-                        .orElseThrow(
-                                () -> new LogCorruptedException(group, "its record is missing"));
-        if (entry.phase() == Phase.REMOVED || !files.hasLog(group)) {
-            throw new LogCorruptedException(group, "its log is gone");
-        }
-        if (entry.phase() == Phase.DOUBTED) {
-            throw new LogCorruptedException(
-                    group,
-                    "its record or the journal of all logs was damaged, and the log may lack what"
-                            + " it held");
-        }
-        if (!files.hasVote(group)
-                && !(entry.phase() == Phase.FORMING && files.resetIfUnformatted(group))) {
-            throw new LogCorruptedException(group, "the record of its term and vote is damaged");
-        }
-        LogPosition state = stateMachine.durablePosition();
-        long durable = state.index();
         LogScan scan =
                 new LogScan(group, RatisSettings.logEntryBytes(context.config()), writer::isFresh);
-        long last = scan.lastIndex(files.log(group), durable, files.marked(group));
-        if (entry.phase() == Phase.INSTALLING) {
-            Probe.INSTALLATION_INTERRUPTED.reached();
-            // The installation may have completed before the crash. If the state has advanced, drop
-            // the initial members, because the snapshot may have skipped membership changes.
-            List<Member> initial = durable > entry.base() ? List.of() : entry.formedWith();
-            entry = new Entry(initial, Math.max(durable, files.marked(group)), Phase.WHOLE);
-            files.write(group, entry);
-        }
-        long known = Math.max(durable, files.marked(group));
-        if (last < known && known > entry.base()) {
-            throw new LogCorruptedException(
-                    group,
-                    "the log ends at "
-                            + last
-                            + ", but it once held committed entries up to "
-                            + known);
-        }
-        if (durable > 0 && known == durable && durable == entry.base()) {
-            // Nothing has been committed here since the last snapshot, so the log may still be the
-            // one from before it.
-            last = discardIfReplaced(group, scan, state, last);
-        }
-        StoredMembers.restore(group, files.log(group), entry, scan, durable, last);
-        scan.cutTornEnd();
+        Entry entry = new LogRecovery(group, files, scan).run(stateMachine);
         RatisLog log = add(group, entry.formedWith(), stateMachine, false);
         formed(group);
         return log;
-    }
-
-    /// @return the log's last index afterwards
-    private long discardIfReplaced(GroupId group, LogScan scan, LogPosition snapshot, long last) {
-        Path log = files.log(group);
-        if (!scan.isReplacedBy(snapshot, log, last)) {
-            return last;
-        }
-        if (last > snapshot.index() && StoredMembers.areOfEarlierRelease(log)) {
-            // A release up to 0.5.0 kept appending to such a log. Its later entries may have been
-            // acknowledged, so it cannot be discarded.
-            throw new LogCorruptedException(
-                    group, "its log contradicts its snapshot at " + snapshot);
-        }
-        scan.discard(log);
-        return -1;
     }
 
     /// Records that the group's log has been created. From now on, a missing log means that it was
