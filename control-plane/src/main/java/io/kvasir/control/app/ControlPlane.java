@@ -31,9 +31,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.replication.GroupId;
-import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.ReplicaStatus;
-import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.OwnAddress;
 import io.kvasir.replication.ratis.RatisConfig;
@@ -514,45 +512,14 @@ public final class ControlPlane implements AutoCloseable {
                         parts.client(),
                         peersService,
                         deployment);
-        Thread thread =
-                Thread.ofVirtual().name("control-formation").start(() -> enter(formation, parts));
-        closing.add(() -> {
-            formation.stop();
-            parts.disk().stop();
-            thread.join();
-        });
-    }
-
-    private static void enter(Bootstrap formation, Parts parts) {
-        try {
-            parts.disk().awaitEvidence();
-            Optional<ReplicatedLog> log = enterUnlessOut(formation, parts.disk());
-            if (log.isPresent()) {
-                parts.log().set(log.get());
-                LOG.info("{} is in the control plane's group", parts.self());
-            }
-            parts.disk().run();
-        } catch (InterruptedException unexpected) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException broken) {
-            ProcessEnd.inDoubt(
-                    "the control plane's data directory "
-                            + parts.config().data()
-                            + " cannot be used",
-                    broken);
-        }
-    }
-
-    private static Optional<ReplicatedLog> enterUnlessOut(Bootstrap formation, DiskWatch disk)
-            throws InterruptedException {
-        try {
-            return formation.enter();
-        } catch (LogCorruptedException e) {
-            if (disk.isOut()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        closing.add(
+                        new MemberThread(
+                                parts.self(),
+                                parts.config().data(),
+                                formation,
+                                parts.disk(),
+                                parts.log()))
+                .start();
     }
 
     private static Optional<String> notReady(Parts parts) {
