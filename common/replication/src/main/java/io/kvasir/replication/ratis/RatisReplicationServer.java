@@ -148,15 +148,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                         config, channels, HEARTBEAT_TICKS * tickMillis(config), metrics);
         promises = new Promises(!files.stored().isEmpty(), System::nanoTime);
         finishRemovals();
-        RaftProperties properties = RatisSettings.of(config, files.none());
-        server =
-                RaftServer.newBuilder()
-                        .setServerId(RatisNames.peer(config.self()))
-                        .setStateMachineRegistry(this::adapter)
-                        .setProperties(properties)
-                        .setParameters(parameters(config))
-                        .build();
-        RaftServerConfigKeys.setStorageDir(properties, List.of(files.logs().toFile()));
+        server = newServer(config);
         marking = timer("raft-marks");
         clock = timer("raft-clock");
         terms = new TermClient(channels, clock, config.electionTimeoutMax().toNanos());
@@ -183,6 +175,20 @@ public final class RatisReplicationServer implements ReplicationServer {
                         fatal,
                         metrics);
         start(config);
+    }
+
+    /// Ratis gets the directory of the logs only afterwards, or it would open them all by itself.
+    private RaftServer newServer(RatisConfig config) throws IOException {
+        RaftProperties properties = RatisSettings.of(config, files.none());
+        RaftServer built =
+                RaftServer.newBuilder()
+                        .setServerId(RatisNames.peer(config.self()))
+                        .setStateMachineRegistry(this::adapter)
+                        .setProperties(properties)
+                        .setParameters(parameters(config))
+                        .build();
+        RaftServerConfigKeys.setStorageDir(properties, List.of(files.logs().toFile()));
+        return built;
     }
 
     private static ScheduledExecutorService timer(String name) {
