@@ -171,9 +171,12 @@ final class ForkCheck {
         long index = theirs.getIndex();
         TermIndex own = log.getTermIndex(index);
         if (own == null) {
-            // The entry is purged, or still to come. Terms never decrease along a log.
+            // The entry is purged, or still to come. Terms never decrease along a log. An empty
+            // state has the index of the first entry, but not that entry.
             LogPosition applied = adapter.applied();
-            return index <= applied.index() && theirs.getTerm() > applied.term();
+            return !applied.equals(LogPosition.NONE)
+                    && index <= applied.index()
+                    && theirs.getTerm() > applied.term();
         }
         if (own.getTerm() != theirs.getTerm()) {
             return index <= log.getLastCommittedIndex() || isWary();
