@@ -52,7 +52,7 @@ public final class MemberCalls implements AutoCloseable {
     /// @param withPartitions whether to get the leader's list of partitions without a quorum
     public Quorums quorums(RollCall peers, boolean withPartitions) throws InterruptedException {
         if (!members.hasLeader(tls)) {
-            return new Quorums(false, members.groups(tls), List.of(), List.of());
+            return members.withoutLeader(tls);
         }
         return new Quorums(
                 true, Map.of(), List.of(), withPartitions ? lostPartitions(peers) : List.of());

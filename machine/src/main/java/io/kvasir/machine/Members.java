@@ -6,6 +6,7 @@ import io.grpc.StatusOr;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.control.machine.Fleet;
+import io.kvasir.machine.takeover.Quorums;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.partition.ReplicaId;
@@ -76,8 +77,8 @@ record Members(MemberList list) {
         }
     }
 
-    /// The voters that each responding control plane knows, by its machine.
-    Map<String, List<String>> groups(MemberTls tls) {
+    /// The votes as the responding control planes report them, while they have no leader.
+    Quorums withoutLeader(MemberTls tls) {
         Map<String, CompletableFuture<Optional<IdentifyResponse>>> calls = new LinkedHashMap<>();
         for (Machine each : controlPlanes()) {
             calls.put(
@@ -86,8 +87,17 @@ record Members(MemberList list) {
                             () -> identifyControlPlane(each, tls), Thread::startVirtualThread));
         }
         Map<String, List<String>> groups = new LinkedHashMap<>();
-        calls.forEach((id, call) -> call.join().ifPresent(each -> groups.put(id, voters(each))));
-        return groups;
+        List<String> reverted = new ArrayList<>();
+        calls.forEach((id, call) ->
+                call.join()
+                        .ifPresent(each -> {
+                            if (each.getReverted()) {
+                                reverted.add(id);
+                            } else {
+                                groups.put(id, voters(each));
+                            }
+                        }));
+        return new Quorums(false, groups, reverted, List.of());
     }
 
     private static List<String> voters(IdentifyResponse controlPlane) {

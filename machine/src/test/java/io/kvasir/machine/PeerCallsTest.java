@@ -12,6 +12,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.machine.Admissions;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.machine.takeover.Quorums;
 import io.kvasir.machine.takeover.TakeOverRequest;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
@@ -99,9 +100,30 @@ class PeerCallsTest {
         tls.admit(members.keys());
 
         await().untilAsserted(() ->
-                assertThat(members.groups(tls))
+                assertThat(members.withoutLeader(tls).groups())
                         .isEqualTo(
                                 Map.of("machine-2", List.of("machine-2"), "machine-3", List.of())));
+    }
+
+    @Test
+    void aRevertedControlPlaneIsNoGroupOfOne() throws Exception {
+        MachineDirectory stopped = founded("stopped");
+        MachineDirectory reverted = founded("reverted");
+        appoint(stopped, reverted);
+        serve(
+                reverted,
+                Port.CONTROL,
+                controlPlane(
+                        IdentifyResponse.newBuilder()
+                                .setReverted(true)
+                                .addMembers("machine-2.00000001")));
+        Members members = new Members(stopped.members());
+        MemberTls tls = tls(stopped);
+        tls.admit(members.keys());
+
+        await().untilAsserted(() ->
+                assertThat(members.withoutLeader(tls))
+                        .isEqualTo(new Quorums(false, Map.of(), List.of("machine-2"), List.of())));
     }
 
     @Test
@@ -216,10 +238,14 @@ class PeerCallsTest {
     }
 
     private static BindableService controlPlane(String... members) {
+        return controlPlane(IdentifyResponse.newBuilder().addAllMembers(List.of(members)));
+    }
+
+    private static BindableService controlPlane(IdentifyResponse.Builder identity) {
         return new ControlPeersGrpc.ControlPeersImplBase() {
             @Override
             public void identify(IdentifyRequest request, StreamObserver<IdentifyResponse> reply) {
-                reply.onNext(IdentifyResponse.newBuilder().addAllMembers(List.of(members)).build());
+                reply.onNext(identity.build());
                 reply.onCompleted();
             }
         };

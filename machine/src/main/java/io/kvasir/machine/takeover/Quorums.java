@@ -23,7 +23,6 @@ public record Quorums(
     /// Whether the machine's control plane responds, but is in no responder's group.
     boolean lacksVote(String machine) {
         return groups.containsKey(machine)
-                && !reverted.contains(machine)
                 && groups.values().stream().noneMatch(each -> each.contains(machine));
     }
 
