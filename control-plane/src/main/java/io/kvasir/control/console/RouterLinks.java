@@ -45,6 +45,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -235,9 +236,10 @@ public final class RouterLinks
         RouterReport shown() {
             RouterReport.Builder shown = report.toBuilder().clearSelfCheck();
             ServerInfo.Builder server = shown.getServerBuilder();
+            String from = Matcher.quoteReplacement(host);
             server.setAlive(silentNanos() < SILENT_NANOS)
-                    .setGrpcAddress(WILDCARD.matcher(server.getGrpcAddress()).replaceFirst(host))
-                    .setAdminAddress(WILDCARD.matcher(server.getAdminAddress()).replaceFirst(host));
+                    .setGrpcAddress(WILDCARD.matcher(server.getGrpcAddress()).replaceFirst(from))
+                    .setAdminAddress(WILDCARD.matcher(server.getAdminAddress()).replaceFirst(from));
             return shown.build();
         }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The tables of one access key and region: those whose stored names start with a prefix. Requests
@@ -87,7 +88,8 @@ public record Namespace(String prefix) {
     }
 
     private String storedArn(String arn) {
-        return BEFORE_NAME.matcher(arn).replaceFirst("$0" + prefix);
+        Matcher before = BEFORE_NAME.matcher(arn);
+        return before.lookingAt() ? before.group() + prefix + arn.substring(before.end()) : arn;
     }
 
     private String shown(String text) {
