@@ -88,7 +88,10 @@ class BackupAndReplicaCommandsIT {
         ok(HOME, "item put Users id=ada city=London");
         String id = field(ok(HOME, "backup create Users --name nightly --json"), "id");
         assertThat(run(HOME, "backup restore nightly").err())
-                .contains("--to", "TABLE_ALREADY_EXISTS");
+                .contains("name it with --to", "TABLE_ALREADY_EXISTS");
+        assertThat(run(HOME, "backup restore nightly --to Users").err())
+                .contains("choose a name that no table has")
+                .doesNotContain("--to");
 
         assertThat(ok(OTHER, "backup restore --all --name nightly")).contains("into Users: 1 item");
         assertThat(ok(OTHER, "item get Users ada --strong")).contains("London");

@@ -28,8 +28,10 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restore a backup or a point in time into a new table, with indexes and tags.",
-            "TTL, streams and recovery are off in the new table. The cluster does the work, and"
-                    + " continues if this command ends; deleting the new table cancels it."
+            "TTL and streams are off in the new table. It gets recovery like any new table: after"
+                    + " `backup setup` by default, and otherwise with `table recovery`.",
+            "The cluster does the work, and continues if this command ends; deleting the new table"
+                    + " cancels it."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -156,7 +158,11 @@ public final class RestoreTableCommand implements Callable<Integer> {
         } catch (TableAlreadyExistsException e) {
             screen.err()
                     .println(
-                            "A restore creates a table: name it with --to. To repair items in place, use: kvasir restore items");
+                            "A restore creates a table: "
+                                    + (target == null
+                                            ? "name it with --to"
+                                            : "choose a name that no table has")
+                                    + ". To repair items in place, use: kvasir restore items");
             throw e;
         }
     }
