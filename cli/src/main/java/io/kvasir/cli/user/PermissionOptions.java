@@ -19,7 +19,8 @@ final class PermissionOptions {
     @Option(
             names = "--allow",
             paramLabel = "PRESET",
-            description = "Attach a predefined policy: admin, read-write or read-only.")
+            description =
+                    "Attach a predefined policy: admin, read-write, read-only, or stream-consumer, which reads and runs consumer groups and triggers.")
     private @Nullable String preset;
 
     @Option(
@@ -27,7 +28,7 @@ final class PermissionOptions {
             paramLabel = "TABLE",
             split = ",",
             description =
-                    "Limit read-write or read-only to these tables; a final * matches any suffix. Default: those of the user's current preset, or all.")
+                    "Limit a preset other than admin to these tables; a final * matches any suffix. Default: those of the user's current preset, or all.")
     private List<String> tables = new ArrayList<>();
 
     @Option(
@@ -53,7 +54,8 @@ final class PermissionOptions {
     ObjectNode members(List<String> previous) {
         ObjectNode user = JsonNodeFactory.instance.objectNode();
         if (!tables.isEmpty() && (preset == null || preset.equals("admin"))) {
-            throw new InvalidArgumentException("--table requires --allow read-write or read-only");
+            throw new InvalidArgumentException(
+                    "--table requires --allow read-write, stream-consumer or read-only");
         }
         tags.forEach((key, value) -> user.withObjectProperty("tags").put(key, value));
         if (preset != null) {

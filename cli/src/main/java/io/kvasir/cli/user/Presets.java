@@ -30,19 +30,23 @@ final class Presets {
 
     /// @param tables names, or prefixes followed by `*`; empty for all
     static JsonNode policy(String preset, List<String> tables) {
+        List<String> named = tables.isEmpty() ? List.of("*") : tables;
         return switch (preset) {
             case "admin" -> StrictJson.parse(User.ADMIN_POLICY);
-            case "read-write", "read-only" ->
-                    forItems(preset.equals("read-write"), tables.isEmpty() ? List.of("*") : tables);
+            case "read-write" -> withGroups(forItems(READ + " " + WRITE, named), named);
+            case "stream-consumer" -> withGroups(forItems(READ, named), named);
+            case "read-only" -> forItems(READ, named);
             default ->
                     throw new InvalidArgumentException(
-                            "--allow '" + preset + "' must be admin, read-write or read-only");
+                            "--allow '"
+                                    + preset
+                                    + "' must be admin, read-write, stream-consumer or read-only");
         };
     }
 
     /// Returns the `--table` values of the preset among a user's policies; empty if there is none.
     static List<String> tables(JsonNode policies) {
-        return Stream.of("read-write", "read-only")
+        return Stream.of("read-write", "stream-consumer", "read-only")
                 .flatMap(preset -> policies.path(preset).path("Statement").valueStream())
                 .filter(statement -> statement.path("Sid").asText().equals("Items"))
                 .flatMap(statement ->
@@ -53,11 +57,10 @@ final class Presets {
                 .toList();
     }
 
-    private static JsonNode forItems(boolean writes, List<String> tables) {
+    private static ObjectNode forItems(String actions, List<String> tables) {
         ObjectNode policy = JsonNodeFactory.instance.objectNode().put("Version", "2012-10-17");
         allow(policy, "List", LIST).put("Resource", "*");
-        ArrayNode resources =
-                allow(policy, "Items", writes ? READ + " " + WRITE : READ).putArray("Resource");
+        ArrayNode resources = allow(policy, "Items", actions).putArray("Resource");
         for (String table : tables) {
             if (!TABLE.matcher(table).matches()) {
                 throw new InvalidArgumentException(
@@ -65,15 +68,18 @@ final class Presets {
             }
             resources.add(TABLES + table).add(TABLES + table + "/*");
         }
-        if (writes) {
-            ArrayNode groups =
-                    allow(policy, "TriggerDeadLetters", DEAD_LETTERS)
-                            .put("Resource", TABLES + SystemTableNames.GROUPS)
-                            .putObject("Condition")
-                            .putObject("ForAllValues:StringLike")
-                            .putArray("dynamodb:LeadingKeys");
-            tables.forEach(table -> groups.add(table + "/*"));
-        }
+        return policy;
+    }
+
+    /// Adds access to the tables' consumer groups and their dead letters.
+    private static ObjectNode withGroups(ObjectNode policy, List<String> tables) {
+        ArrayNode groups =
+                allow(policy, "TriggerDeadLetters", DEAD_LETTERS)
+                        .put("Resource", TABLES + SystemTableNames.GROUPS)
+                        .putObject("Condition")
+                        .putObject("ForAllValues:StringLike")
+                        .putArray("dynamodb:LeadingKeys");
+        tables.forEach(table -> groups.add(table + "/*"));
         return policy;
     }
 

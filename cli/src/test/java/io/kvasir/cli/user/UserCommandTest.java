@@ -217,6 +217,20 @@ class UserCommandTest {
     }
 
     @Test
+    void aStreamConsumerRunsGroupsButWritesNoItems() {
+        run(0, "add ann --allow stream-consumer --table Music");
+        String group = "can ann PutItem kvasir.groups --with dynamodb:LeadingKeys=";
+
+        run(0, "can ann GetRecords Music/stream/1");
+        run(0, group + "Music/mail");
+        run(1, group + "Pay/mail");
+        run(1, "can ann PutItem Music");
+        run(0, "update ann --allow read-only");
+        run(1, group + "Music/mail");
+        run(1, "can ann Scan Pay");
+    }
+
+    @Test
     void updateKeepsTheTablesOfThePreset() {
         run(0, "add ann --allow read-write --table Music,Log*");
 

@@ -92,6 +92,7 @@ class SecuredClusterIT {
     private static IssuedCertificate router;
     private static AwsBasicCredentials nina;
     private static AwsBasicCredentials worker;
+    private static AwsBasicCredentials consumer;
     private static AwsBasicCredentials copier;
     private static AwsBasicCredentials admin;
     private static RunningCluster cluster;
@@ -106,6 +107,7 @@ class SecuredClusterIT {
                         "nina",
                         "--policy=" + Files.writeString(directory.resolve("own.json"), OWN_NOTES));
         worker = addUser("worker --allow=read-write --table=Notes");
+        consumer = addUser("consumer --allow=stream-consumer --table=Notes");
         copier =
                 addUser(
                         "copier",
@@ -338,8 +340,8 @@ class SecuredClusterIT {
                 Map.of(
                         "KVASIR_ENDPOINT", cluster.endpoint(),
                         "KVASIR_ENDPOINT_AUTHORITY", router.authority().toString(),
-                        "KVASIR_ACCESS_KEY_ID", worker.accessKeyId(),
-                        "KVASIR_SECRET_ACCESS_KEY", worker.secretAccessKey());
+                        "KVASIR_ACCESS_KEY_ID", consumer.accessKeyId(),
+                        "KVASIR_SECRET_ACCESS_KEY", consumer.secretAccessKey());
         Path output = directory.resolve("trigger.log");
         Process trigger = Node.start(command, environment, output.toFile());
         try {
@@ -353,7 +355,7 @@ class SecuredClusterIT {
         assertThat(output)
                 .content()
                 .contains("for-the-trigger", "KVASIR_ENDPOINT=")
-                .doesNotContain(worker.secretAccessKey());
+                .doesNotContain(consumer.secretAccessKey());
     }
 
     private static Item key(String owner, String id) {
