@@ -88,6 +88,7 @@ public final class QueryCommand implements Callable<Integer> {
                 output.page(screen, page, first);
                 consumption.print(screen, page.info());
                 if (!paging.isAll()) {
+                    Output.more(screen, page.next());
                     break;
                 }
             }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /// The `item scan` command, which lists all items of a table.
 @Command(
         name = "scan",
-        description = "List all items of a table, in no particular order.",
+        description = "List a table's items, in no particular order: one page, or all with --all.",
         mixinStandardHelpOptions = true)
 public final class ScanCommand implements Callable<Integer> {
     private final Screen screen;
@@ -80,6 +80,7 @@ public final class ScanCommand implements Callable<Integer> {
                 output.page(screen, page, first);
                 consumption.print(screen, page.info());
                 if (!paging.isAll()) {
+                    Output.more(screen, page.next());
                     break;
                 }
             }

@@ -231,6 +231,7 @@ public final class SqlCommand implements Callable<Integer> {
             output.page(screen, asPage(page), List.of());
             consumption.print(screen, page.info());
         } while (all && next.isPresent());
+        Output.more(screen, next.map(Cursor::new));
         reading.session().printToken(screen);
         return 0;
     }

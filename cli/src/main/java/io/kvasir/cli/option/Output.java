@@ -4,6 +4,7 @@ import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
+import io.kvasir.client.Cursor;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.ReplyInfo;
 import io.kvasir.client.SearchResult;
@@ -84,6 +85,11 @@ public final class Output {
         screen.err().println(summary(page));
     }
 
+    /// Says on standard error, in every format, that the last page printed is not the last.
+    public static void more(Screen screen, Optional<Cursor> next) {
+        next.ifPresent(cursor -> screen.err().println("more: --all, or --cursor " + cursor.text()));
+    }
+
     public void matches(Screen screen, SearchResult result) {
         if (isJson()) {
             Json matches =
@@ -142,15 +148,11 @@ public final class Output {
     }
 
     private static String summary(PageResult page) {
-        String counts =
-                Plural.of(page.count(), "item")
-                        + (page.scannedCount() == page.count()
-                                ? ""
-                                : " of " + page.scannedCount() + " read")
-                        + staleness(page.info());
-        Optional<String> more =
-                page.next().map(cursor -> "\nmore: --all, or --cursor " + cursor.text());
-        return counts + more.orElse("");
+        return Plural.of(page.count(), "item")
+                + (page.scannedCount() == page.count()
+                        ? ""
+                        : " of " + page.scannedCount() + " read")
+                + staleness(page.info());
     }
 
     /// A note on the staleness of an eventually consistent read; empty if it has none.

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -193,6 +194,27 @@ class TableCommandIT {
                         .toArray(String[]::new));
 
         assertThat(ok("item", "scan", "Wide", "--strong")).contains("c1", "c9");
+    }
+
+    @Test
+    void saysThatThereIsMoreUnlessAllPagesWerePrinted() {
+        ok("table", "create", "Paged", "-p", "id", "-s", "n");
+        ok("item", "put", "Paged", "id=a", "n=one");
+        ok("item", "put", "Paged", "id=a", "n=two");
+
+        for (String read :
+                List.of("item scan Paged", "item query Paged a", "sql SELECT~*~FROM~Paged")) {
+            Function<String, String> errors =
+                    options ->
+                            run(Stream.of((read + " --strong " + options).split(" ", -1))
+                                            .map(word -> word.replace('~', ' '))
+                                            .toArray(String[]::new))
+                                    .err();
+            assertThat(errors.apply("--limit 1 --json")).contains("more: --all, or --cursor ");
+            assertThat(errors.apply("--limit 1")).containsOnlyOnce("more: --all");
+            assertThat(errors.apply("--limit 1 --all")).doesNotContain("more:");
+            assertThat(errors.apply("--json")).isEmpty();
+        }
     }
 
     @Test
