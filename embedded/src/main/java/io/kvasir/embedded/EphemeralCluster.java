@@ -38,7 +38,14 @@ public final class EphemeralCluster implements AutoCloseable {
     /// all earlier writes.
     public static final class Builder {
         private final Map<String, String> router =
-                new HashMap<>(Map.of("strong-index-reads", "true", "dynamodb-lenient", "true"));
+                new HashMap<>(
+                        Map.of(
+                                "strong-index-reads",
+                                "true",
+                                "dynamodb-lenient",
+                                "true",
+                                "dynamodb-exact-counts",
+                                "true"));
         private final Map<String, String> controlPlane =
                 new HashMap<>(Map.of("console-data", "false"));
         private String host = TrialSettings.LOOPBACK;
@@ -90,6 +97,8 @@ public final class EphemeralCluster implements AutoCloseable {
         /// Throttles requests above a table's provisioned capacity or on-demand maximum.
         public Builder enforceCapacity() {
             controlPlane.put("enforce-capacity", "all");
+            // Counting would use capacity up.
+            router.put("dynamodb-exact-counts", "false");
             return this;
         }
 

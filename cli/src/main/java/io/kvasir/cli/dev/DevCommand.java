@@ -349,6 +349,8 @@ public final class DevCommand implements Callable<Integer> {
                                         Boolean.toString(lag.isEmpty()),
                                         "dynamodb-lenient",
                                         "true",
+                                        "dynamodb-exact-counts",
+                                        Boolean.toString(!enforceCapacity),
                                         "dynamodb-isolate",
                                         Boolean.toString(isolate))));
         int count = first.servers(Role.NODE).size();

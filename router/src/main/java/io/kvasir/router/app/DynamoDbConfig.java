@@ -36,7 +36,8 @@ public record DynamoDbConfig(
                 credentials.isEmpty() ? Optional.empty() : Optional.of(Path.of(credentials)),
                 new Emulation(
                         settings.flag("dynamodb-isolate", false),
-                        settings.flag("dynamodb-lenient", false)),
+                        settings.flag("dynamodb-lenient", false),
+                        settings.flag("dynamodb-exact-counts", false)),
                 ClusterSetting.STRICT_ARNS.flag(settings, DEFAULT.strictArns()));
     }
 

@@ -17,7 +17,7 @@ class EmulationTest {
     private static final String KEY = "{a:{S:'1'},b:{S:'1'}}";
     private static final String ON_DEMAND = "BillingMode:'PAY_PER_REQUEST',";
 
-    private final LocalEndpoint endpoint = new LocalEndpoint(new Emulation(true, true));
+    private final LocalEndpoint endpoint = new LocalEndpoint(new Emulation(true, true, false));
     @RegisterExtension private final IndexedTable table = new IndexedTable(endpoint);
 
     private JsonNode streams(String operation, String members) {
@@ -77,6 +77,18 @@ class EmulationTest {
         assertThat(streams("GetRecords", "ShardIterator:" + iterator).has("Records")).isTrue();
         assertThat(table.send("Scan", "TableName:'%s'".formatted("t".repeat(239))).toString())
                 .contains("limit for isolated tables is 238");
+    }
+
+    /// A key's prefix is a hash, so these keys have prefixes that start with various digits.
+    @Test
+    void everyKeyCanUseItsArns() {
+        for (int key = 0; key < 24; key++) {
+            endpoint.signAs("suite" + key);
+            table.createOnDemand();
+
+            assertThat(table.send("ListTagsOfResource", "ResourceArn:'%s'".formatted(ARN)))
+                    .hasToString("{\"Tags\":[]}");
+        }
     }
 
     @ParameterizedTest

@@ -95,16 +95,32 @@ class KvasirExtensionIT {
                 {"TableName": "Shared", "IndexName": "ByTag", "ReturnConsumedCapacity": "TOTAL",
                  "ConsistentRead": %s}
                 """;
-        assertThat(scan(cluster, scan.formatted(false)))
+        assertThat(call(cluster, "Scan", scan.formatted(false)))
                 .contains("\"seen\"", "\"CapacityUnits\":0.5");
-        assertThat(scan(cluster, scan.formatted(true))).contains("ValidationException");
+        assertThat(call(cluster, "Scan", scan.formatted(true))).contains("ValidationException");
     }
 
-    private static String scan(EphemeralCluster cluster, String body) throws Exception {
+    @Test
+    void itemCountIsExactAtOnce(KvasirClient client, EphemeralCluster cluster) throws Exception {
+        create(client, "Counted");
+        // The items fill several pages of a scan.
+        AttributeValue text = AttributeValue.of("x".repeat(100_000));
+        client.put(PutItem.into("Counted", key("not in the index")));
+        for (int i = 1; i <= ROUNDS; i++) {
+            client.put(PutItem.into("Counted", item("id" + i, "tag").with("text", text)));
+
+            assertThat(call(cluster, "DescribeTable", "{\"TableName\": \"Counted\"}"))
+                    .contains("\"ItemCount\":" + i + ",\"IndexArn")
+                    .contains("\"ItemCount\":" + (i + 1) + ",\"TableArn");
+        }
+    }
+
+    private static String call(EphemeralCluster cluster, String operation, String body)
+            throws Exception {
         HttpRequest request =
                 HttpRequest.newBuilder(cluster.dynamoDbEndpoint())
                         .header("Content-Type", "application/x-amz-json-1.0")
-                        .header("X-Amz-Target", "DynamoDB_20120810.Scan")
+                        .header("X-Amz-Target", "DynamoDB_20120810." + operation)
                         .header("X-Amz-Date", "20260101T000000Z")
                         .header(
                                 "Authorization",

@@ -5,6 +5,7 @@ package io.kvasir.router.dynamodb.operation;
 /// @param isolates whether each access key and region has its own tables
 /// @param isLenient whether to store what only AWS can enforce: customer-managed keys, and any
 ///   conditions in resource policies
-public record Emulation(boolean isolates, boolean isLenient) {
-    public static final Emulation NONE = new Emulation(false, false);
+/// @param countsExactly whether `DescribeTable` counts the items of small tables
+public record Emulation(boolean isolates, boolean isLenient, boolean countsExactly) {
+    public static final Emulation NONE = new Emulation(false, false, false);
 }

@@ -56,7 +56,11 @@ public record TableOperations(
     }
 
     private byte[] describe(Structure request, Call call) {
-        Table table = core.described(call, Core.name(request.text("TableName", "")));
+        Table reported = core.described(call, Core.name(request.text("TableName", "")));
+        Table table =
+                core.emulation().countsExactly()
+                        ? new ExactCounts(core, call).of(reported)
+                        : reported;
         return JsonReply.object(reply ->
                 new TableDescription(table, arn, clock.instant(), call.region().get())
                         .write(reply, "Table"));
