@@ -81,6 +81,39 @@ final class CompilerOptionsIT {
                 .contains("-Dkvasir.memory-default=536870912", "-Xmx512m");
     }
 
+    /// The process is the main process of a service in `/a.slice/b.service`.
+    @ParameterizedTest
+    @CsvSource({
+        "0::, a.slice/b.service/memory.max, 2048",
+        "0::, a.slice/memory.max, 1024",
+        "4:memory:, memory/a.slice/b.service/memory.limit_in_bytes, 2048",
+        "4:memory:, memory/memory.limit_in_bytes, 1024"
+    })
+    void startTakesTheLimitOfItsServiceOrHalfOfASharedOne(
+            String hierarchy, String limited, long megabytes) throws Exception {
+        String files =
+                """
+                case $1 in
+                  /proc/self/cgroup) printf '5:pids:/other\\n%s/a.slice/b.service\\n';;
+                  /sys/fs/cgroup/%s) echo 2147483648;;
+                  *.max) echo max;;
+                  *) exit 1;;
+                esac\
+                """
+                        .formatted(hierarchy, limited);
+
+        assertThat(arguments("start", "", 2, files))
+                .contains("-Dkvasir.memory-default=" + (megabytes << 20));
+    }
+
+    @Test
+    void countsTheCpuQuotaOfItsService() throws Exception {
+        String files =
+                "case $1 in /proc/*) echo 0::/b.service;; */b.service/cpu.max) echo 200000 100000;; *) exit 1;; esac";
+
+        assertThat(arguments("router", "", 64, files)).containsAll(TrialJvm.QUICK_WARM_UP);
+    }
+
     private List<String> arguments(String command, String options, int processors, String cpuLimit)
             throws Exception {
         Path script =
@@ -94,7 +127,12 @@ final class CompilerOptionsIT {
         program(bin.resolve("nproc"), "echo " + processors);
         program(bin.resolve("cat"), cpuLimit);
         ProcessBuilder builder =
-                new ProcessBuilder("bash", script.toString()).redirectErrorStream(true);
+                new ProcessBuilder(
+                                "bash",
+                                "-c",
+                                "SYSTEMD_EXEC_PID=$$ exec bash \"$0\" \"$@\"",
+                                script.toString())
+                        .redirectErrorStream(true);
         builder.directory(home.toFile()).command().addAll(List.of(command.split(" ", -1)));
         builder.environment().put("PATH", bin + ":" + System.getenv("PATH"));
 
