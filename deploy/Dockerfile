@@ -1,7 +1,7 @@
 # The image with Kvasir's servers and command. The build context is the distribution directory:
 #
 #   ./mvnw package -DskipTests
-#   docker build -f deploy/Dockerfile -t kvasir deploy/target/kvasir
+#   docker build -f deploy/Dockerfile -t kvasir:VERSION deploy/target/kvasir
 #
 # The base can be any Linux image with glibc, bash and Java 25. The build downloads nothing.
 ARG BASE_IMAGE=eclipse-temurin:25-jre

@@ -1,6 +1,6 @@
 # Three machines of `kvasir start` on one Docker host. In this directory:
 #
-#   (umask 077; echo "KVASIR_JOIN_SECRET=$(docker run --rm kvasir machine secret)" >.env)
+#   (umask 077; echo "KVASIR_JOIN_SECRET=$(docker run --rm kvasir:0.7.0 machine secret)" >.env)
 #   docker compose up -d
 #   docker compose exec kvasir-1 kvasir cluster health --wait 120
 #   docker compose exec kvasir-1 kvasir machine authority >ca.crt
@@ -11,7 +11,7 @@
 name: kvasir
 
 x-machine: &machine
-  image: ${KVASIR_IMAGE:-kvasir}
+  image: ${KVASIR_IMAGE:-kvasir:0.7.0}
   command: [start]
   environment:
     KVASIR_JOIN_SECRET: ${KVASIR_JOIN_SECRET:?create it as the head of compose.yaml shows}

@@ -9,6 +9,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.control.machine.SharedConfiguration;
 import io.kvasir.machine.JoinSecrets;
 import io.kvasir.machine.MembershipRecord;
+import io.kvasir.runtime.diagnostics.ProcessRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -58,10 +59,27 @@ class ProvisioningExamplesTest {
                 .map(each -> each.path(1).asText())
                 .doesNotHaveDuplicates()
                 .allMatch(each -> each.endsWith(":" + home));
-        List<String> commands = found("(?:--rm|exec kvasir-1) (kvasir [a-z0-9 -]+)", COMPOSE);
+        List<String> commands =
+                found(
+                        "(?:--rm|exec kvasir-1) (kvasir [a-z0-9 -]+)",
+                        COMPOSE.replaceAll("kvasir:[0-9.]+ ", "kvasir "));
         assertThat(commands).isNotEmpty();
         commands.forEach(each -> ShellScript.commands(each).forEach(DocumentedCommand::check));
         DocumentedCommand.check(List.of("kvasir", file.at("/x-machine/command/0").asText()));
+    }
+
+    /// A release tags its image only with its version.
+    @Test
+    void examplesRunTheImageOfThisRelease() {
+        String image = "kvasir:" + ProcessRecord.VERSION.replace("-SNAPSHOT", "");
+        String examples = COMPOSE + text("docs/MACHINES.md") + text("docs/TESTING.md");
+
+        assertThat(
+                        found(
+                                "(?:image: (?:\\$\\{\\w+:-)?|docker run [^\\n)]* )(kvasir[\\w:.]*)(?: start| machine|}|\\n)",
+                                examples))
+                .hasSizeGreaterThanOrEqualTo(4)
+                .containsOnly(image);
     }
 
     @Test
