@@ -32,6 +32,7 @@ import io.kvasir.cli.user.UserCommand;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.lifecycle.CarrierWatchdog;
+import io.kvasir.runtime.lifecycle.NativeDirectory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -102,6 +103,7 @@ public final class Kvasir {
 
     public static void main(String[] arguments) {
         CarrierWatchdog.start();
+        var _ = NativeDirectory.prepare();
         System.exit(run(Screen.ofProcess(), arguments));
     }
 

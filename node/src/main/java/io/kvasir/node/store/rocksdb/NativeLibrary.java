@@ -1,5 +1,6 @@
 package io.kvasir.node.store.rocksdb;
 
+import io.kvasir.runtime.lifecycle.NativeDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,20 +17,28 @@ public final class NativeLibrary {
 
     /// Loads the library. Idempotent, and must precede any other use of RocksDB.
     ///
-    /// @throws UncheckedIOException if the temporary directory is not writable
+    /// @throws UncheckedIOException if no directory is writable and allows execution
     public static void load() {
         try {
-            Path directory = Files.createTempDirectory("kvasir-rocksdb-");
+            Path directory = Files.createTempDirectory(parent(), "kvasir-rocksdb-");
             try {
                 NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
             } finally {
                 discard(directory);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot load RocksDB's native library", e);
+            throw new UncheckedIOException("cannot load RocksDB's native library: " + e, e);
         }
         // RocksDB's own loader finds the library loaded, and only updates its state.
         RocksDB.loadLibrary();
+    }
+
+    private static Path parent() throws IOException {
+        return NativeDirectory.prepare()
+                .orElseThrow(() ->
+                        new IOException(
+                                "each of %s is read-only or mounted noexec; name another directory with -Djava.io.tmpdir=DIR in KVASIR_JAVA_OPTS"
+                                        .formatted(NativeDirectory.candidates())));
     }
 
     private static void discard(Path directory) throws IOException {
