@@ -491,6 +491,22 @@ class BackupSetupCommandTest {
     }
 
     /// Archives cluster 1 with these tables. Each has its name as its id, and a TTL.
+    @Test
+    void theListNamesTheTablesWithoutRecovery() {
+        responses.put("ListRecoverableTables", "tables_without_recovery:['Carts','Sessions']");
+        PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
+
+        Kvasir.run(
+                Screen.plain(stream, stream),
+                "backup",
+                "list",
+                "-e",
+                "localhost:" + router.getPort());
+
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("recovery is off for Carts, Sessions");
+    }
+
     private void archive(String... names) throws IOException {
         StringBuilder tables = new StringBuilder();
         StringBuilder recoverable = new StringBuilder();

@@ -14,6 +14,7 @@ import io.kvasir.proto.v1.DescribeScheduleRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesResponse;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreItemsRequest;
@@ -148,7 +149,12 @@ public final class Backups {
     /// Lists the tables that can be restored to a point in time, including deleted ones and those
     /// of other clusters.
     public List<RecoveryStatus> listRecoverable(ListRecoverableTablesRequest request) {
-        return calls.call(BackupsGrpc.getListRecoverableTablesMethod(), request).getTablesList();
+        return listRecovery(request).getTablesList();
+    }
+
+    /// Like [#listRecoverable], with the names of the tables that have opted out of recovery.
+    public ListRecoverableTablesResponse listRecovery(ListRecoverableTablesRequest request) {
+        return calls.call(BackupsGrpc.getListRecoverableTablesMethod(), request);
     }
 
     /// Starts a restore of a backup into a new table.

@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesResponse;
 import io.kvasir.proto.v1.RecoveryStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -148,14 +149,20 @@ public final class BackupCommand {
             if (output.isJson() && !onlyRecovery) {
                 return 0;
             }
-            List<RecoveryStatus> tables =
+            ListRecoverableTablesResponse recovery =
                     client.backups()
-                            .listRecoverable(
+                            .listRecovery(
                                     ListRecoverableTablesRequest.newBuilder()
                                             .setTable(table)
                                             .setArchive(archive)
                                             .build());
+            List<RecoveryStatus> tables = recovery.getTablesList();
             printWindows(output, tables, !backups.isEmpty());
+            if (recovery.getTablesWithoutRecoveryCount() > 0) {
+                screen.warn(
+                        "point-in-time recovery is off for "
+                                + String.join(", ", recovery.getTablesWithoutRecoveryList()));
+            }
             if (tables.isEmpty() && backups.isEmpty()) {
                 screen.err().println(onlyRecovery ? "no restorable times" : "no backups");
             }

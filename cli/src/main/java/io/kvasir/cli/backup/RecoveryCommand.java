@@ -51,7 +51,8 @@ public final class RecoveryCommand implements Callable<Integer> {
     @Option(
             names = "--days",
             paramLabel = "N",
-            description = "The recovery period, 1 to 35 (default: unchanged, or 35).")
+            description =
+                    "The recovery period, 1 to 35 (default: unchanged if recovery is on, or 35).")
     private @Nullable Integer days;
 
     @Option(

@@ -188,10 +188,11 @@ class BackupsIT {
     }
 
     @Test
-    void recoveryKeepsItsPeriodWhenSwitchedOffAndOn() {
+    void recoveryThatIsSwitchedOnWithoutAPeriodKeeps35Days() {
         createWithRecovery("Switched");
-        backups.disableRecovery("Switched");
         assertThat(backups.enableRecovery("Switched", 0).getDays()).isEqualTo(7);
+        backups.disableRecovery("Switched");
+        assertThat(backups.enableRecovery("Switched", 0).getDays()).isEqualTo(35);
     }
 
     @Test

@@ -258,7 +258,11 @@ final class JobServices {
     }
 
     List<HealthProblem> problems() {
-        return Stream.concat(backups.problems().stream(), backups.scheduleProblems().stream())
+        return Stream.of(
+                        backups.problems().stream(),
+                        backups.scheduleProblems().stream(),
+                        backups.optOutProblem().stream())
+                .flatMap(problems -> problems)
                 .toList();
     }
 

@@ -163,6 +163,16 @@ class BackupApiIT {
                                                 .pointInTimeRecoveryDescription(),
                                 found -> found.latestRestorableDateTime() != null);
         assertThat(recovery.recoveryPeriodInDays()).isEqualTo(7);
+        assertThat(
+                        client.updateContinuousBackups(update ->
+                                        update.tableName(table)
+                                                .pointInTimeRecoverySpecification(wanted ->
+                                                        wanted.pointInTimeRecoveryEnabled(true)))
+                                .continuousBackupsDescription()
+                                .pointInTimeRecoveryDescription()
+                                .recoveryPeriodInDays())
+                .as("the period of a request that names none")
+                .isEqualTo(35);
         assertThatThrownBy(() -> restore(table, "Never", Instant.EPOCH))
                 .isInstanceOf(InvalidRestoreTimeException.class);
 

@@ -103,6 +103,7 @@ public final class Backups implements AutoCloseable {
     private long clockUpdatedNanos;
     private volatile Optional<Schedule> schedule = Optional.empty();
     private volatile OpenArchives open = OpenArchives.NONE;
+    private final OptedOutTables optedOut = new OptedOutTables();
     private volatile List<RecoveryGap> gaps = List.of();
     private volatile Supplier<List<HealthProblem>> problems = List::of;
 
@@ -294,6 +295,15 @@ public final class Backups implements AutoCloseable {
         return ScheduleHealth.of(schedules.status(), isSetUp());
     }
 
+    /// The warning of tables that have opted out of recovery, if there are any.
+    public Optional<HealthProblem> optOutProblem() {
+        return OptedOutTables.problem(optedOut());
+    }
+
+    private List<String> optedOut() {
+        return open.setup().map(setup -> optedOut.of(core.map(), setup)).orElse(List.of());
+    }
+
     public ScheduleStatus describeSchedule(DescribeScheduleRequest request, Caller caller) {
         return read(caller, schedules::describe);
     }
@@ -440,7 +450,7 @@ public final class Backups implements AutoCloseable {
         String archive =
                 context.archive(
                         request.getArchive().isEmpty() ? live.archive() : request.getArchive());
-        int unchanged = live.hasRecovery() ? live.days() : formerDays(live, archive);
+        int unchanged = live.hasRecovery() ? live.days() : DAYS_MAX;
         var enabled =
                 managed.enableRecovery(
                         table,
@@ -452,15 +462,6 @@ public final class Backups implements AutoCloseable {
             RecoveryJob.renewBase(context.jobs(), ClusterTables.live(enabled));
         }
         return enabled;
-    }
-
-    /// The period of a table whose recovery was switched off, while its history remains.
-    private int formerDays(LiveTable table, String archive) {
-        return context.jobs()
-                .get(RecoveryJob.KIND, table.id() + "/" + archive)
-                .map(job -> RecoveryJob.state(job).getStatus().getDays())
-                .filter(days -> days > 0)
-                .orElse(DAYS_MAX);
     }
 
     /// Does not access the archive, so it also reports on one that is down.
@@ -499,6 +500,12 @@ public final class Backups implements AutoCloseable {
     public ListRecoverableTablesResponse listRecoverableTables(
             ListRecoverableTablesRequest request, Caller caller) {
         return ListRecoverableTablesResponse.newBuilder()
+                .addAllTablesWithoutRecovery(
+                        optedOut().stream()
+                                .filter(name ->
+                                        request.getTable().isEmpty()
+                                                || request.getTable().equals(name))
+                                .toList())
                 .addAllTables(
                         read(
                                 caller,

@@ -69,12 +69,15 @@ public final class RecoveryOperations {
         Table table = table(request, call);
         Structure wanted = Objects.requireNonNull(request.structure(SPECIFICATION));
         boolean enables = wanted.flag("PointInTimeRecoveryEnabled");
+        // As in DynamoDB, a request without a period asks for the longest, whatever the table has.
         var update =
                 UpdateRecoveryRequest.newBuilder()
                         .setTable(table.name().value())
                         .setEnabled(enables)
                         .setDays(
-                                Objects.requireNonNullElse(wanted.whole("RecoveryPeriodInDays"), 0L)
+                                Objects.requireNonNullElse(
+                                                wanted.whole("RecoveryPeriodInDays"),
+                                                (long) Recovery.DAYS_MAX)
                                         .intValue())
                         .build();
         boolean isWanted =
