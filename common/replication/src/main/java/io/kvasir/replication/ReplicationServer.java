@@ -50,6 +50,12 @@ public interface ReplicationServer extends AutoCloseable {
         return Fork.NONE;
     }
 
+    /// Whether the replica may be removed. One that may have forked, and that no leader has
+    /// compared its log with, is stopped as [Fork#UNSAVED] instead.
+    default boolean releases(GroupId group) {
+        return true;
+    }
+
     /// Records that the owner has a copy of a forked replica's data, so that it may be removed.
     default void forkSaved(GroupId group) {}
 

@@ -132,7 +132,7 @@ final class DiskWatch extends WitnessGrpc.WitnessImplBase {
         Path aside = config.data().resolve(REVERTED);
         if (isForked) {
             aside = DirectoryContent.newDirectory(config.data().resolve(FORKED), "state");
-        } else {
+        } else if (Files.exists(aside.resolve(FILES.getLast()))) {
             DirectoryContent.delete(aside);
         }
         Files.createDirectories(aside);

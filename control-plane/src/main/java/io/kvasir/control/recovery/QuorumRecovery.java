@@ -208,8 +208,9 @@ public final class QuorumRecovery {
         if (obstacle.isPresent()) {
             throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, obstacle.get());
         }
-        List<Survivor> candidates = of(entry.id()).isEmpty() ? ofParent(entry) : of(entry.id());
-        Optional<Survivor> best = best(ofOneHistory(candidates));
+        List<Survivor> candidates =
+                ofOneHistory(of(entry.id()).isEmpty() ? ofParent(entry) : of(entry.id()));
+        Optional<Survivor> best = best(candidates);
         PartitionRecovery.Builder description =
                 PartitionRecovery.newBuilder()
                         .setPartition(entry.id().value())

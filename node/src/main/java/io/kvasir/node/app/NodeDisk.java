@@ -1,6 +1,5 @@
 package io.kvasir.node.app;
 
-import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.DiskReserve;
 import io.kvasir.node.app.StorageNode.Hooks;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
@@ -74,9 +73,7 @@ final class NodeDisk {
                 replicas,
                 rocks::salvage,
                 new SegmentSalvage(runtime.directory().raft()),
-                new ForkedItems(
-                        runtime.directory().forkedItems(),
-                        () -> !monitor.pressure().isAtLeast(DiskPressure.LOW)));
+                new ForkedItems(runtime.directory().forkedItems(), monitor::spareBytes));
     }
 
     long indexBacklogBytesMax() {

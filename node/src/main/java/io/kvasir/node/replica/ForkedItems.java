@@ -28,6 +28,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// import` reads. Only the operator can tell which of two histories is right for an item, so only
 /// the operator deletes them.
 ///
-/// @param hasSpace whether the disk can take more
-public record ForkedItems(Path directory, BooleanSupplier hasSpace) {
+/// @param spareBytes the bytes that the disk can take before it counts as full
+public record ForkedItems(Path directory, LongSupplier spareBytes) {
     private static final String UNFINISHED = "unfinished";
 
     /// The directories that the operator has yet to look at.
@@ -60,6 +61,11 @@ public record ForkedItems(Path directory, BooleanSupplier hasSpace) {
     ///
     /// @param pause paces the work, and returns false if it must end
     void save(PartitionStore store, LogSalvage log, BooleanSupplier pause) throws IOException {
+        if (spareBytes.getAsLong() < store.storedBytes()) {
+            throw new IOException(
+                    "saving its items needs about %d bytes of free space"
+                            .formatted(store.storedBytes()));
+        }
         LogReplay replay = new LogReplay(store);
         var _ =
                 log.read(
@@ -126,7 +132,7 @@ public record ForkedItems(Path directory, BooleanSupplier hasSpace) {
 
     private boolean write(StoredItem stored, OutputStream out, BooleanSupplier pause) {
         try {
-            if (!pause.getAsBoolean() || !hasSpace.getAsBoolean()) {
+            if (!pause.getAsBoolean() || spareBytes.getAsLong() <= 0) {
                 throw new IOException("the disk is short of space, or the node is stopping");
             }
             String item =

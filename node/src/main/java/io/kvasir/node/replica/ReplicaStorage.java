@@ -208,6 +208,10 @@ public final class ReplicaStorage {
         return server.fork(group(partition));
     }
 
+    boolean releases(PartitionId partition) {
+        return server.releases(group(partition));
+    }
+
     void forkSaved(PartitionId partition) {
         server.forkSaved(group(partition));
     }

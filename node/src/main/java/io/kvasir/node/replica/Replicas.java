@@ -13,7 +13,6 @@ import io.kvasir.node.proposer.ProposerFactory;
 import io.kvasir.node.replica.MoveSteps.Step;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.PartitionStore;
-import io.kvasir.replication.Fork;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicatedLog;
@@ -283,7 +282,7 @@ public final class Replicas {
     /// created first, and no parent may recreate this replica afterwards. A forked replica stays
     /// until the [Salvager] has saved its items.
     public synchronized void remove(PartitionId partition) {
-        if (storage.fork(partition) == Fork.UNSAVED) {
+        if (!storage.releases(partition)) {
             return;
         }
         storage.moveSteps().reached(Step.LEAVING, partition);

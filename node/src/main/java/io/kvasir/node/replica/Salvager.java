@@ -42,6 +42,7 @@ public final class Salvager {
     private volatile List<String> forks = List.of();
     private volatile Set<PartitionId> forked = Set.of();
     private int paused;
+    private int saves;
 
     private interface Step {
         void run(DamagedReplica source) throws IOException;
@@ -61,11 +62,11 @@ public final class Salvager {
 
     /// Blocks for as long as it takes to read the replicas; single-threaded.
     public void sweep() {
+        List<PartitionId> unsaved = findForks();
         if (paused > 0) {
             paused--;
             return;
         }
-        saveForks();
         replicas.drainSalvages(salvage ->
                 run(
                         salvage.seed().survivor().orElseThrow(),
@@ -77,9 +78,15 @@ public final class Salvager {
                 run(partition, source -> surveys.put(partition, source.survey()));
             }
         }
+        // One at a time, because a recovery may wait for the other steps. They take turns, so that
+        // one that fails holds up no other.
+        if (!unsaved.isEmpty()) {
+            save(unsaved.get(Math.floorMod(saves++, unsaved.size())));
+        }
     }
 
-    private void saveForks() {
+    /// @return the forked replicas whose items are not saved yet
+    private List<PartitionId> findForks() {
         ReplicaStorage storage = replicas.storage();
         for (Replica each : replicas.all()) {
             if (each.status().role() == ReplicaStatus.Role.STOPPED
@@ -92,20 +99,26 @@ public final class Salvager {
                         .filter(each -> storage.fork(each) != Fork.NONE)
                         .collect(Collectors.toSet());
         List<PartitionId> unsaved =
-                forked.stream().filter(each -> storage.fork(each) == Fork.UNSAVED).toList();
+                forked.stream()
+                        .filter(each -> storage.fork(each) == Fork.UNSAVED)
+                        .sorted()
+                        .toList();
         forks =
                 unsaved.isEmpty()
                         ? forkedItems.list()
                         : List.of(forkedItems.directory().toString());
-        for (PartitionId partition : unsaved) {
-            BackgroundPacer.Task task = replicas.pacer().begin(Priority.NORMAL);
-            run(
-                    partition,
-                    _ -> {
-                        forkedItems.save(storage.stores().open(partition), logs, task::pause);
-                        storage.forkSaved(partition);
-                    });
-        }
+        return unsaved;
+    }
+
+    private void save(PartitionId partition) {
+        BackgroundPacer.Task task = replicas.pacer().begin(Priority.NORMAL);
+        run(
+                partition,
+                _ -> {
+                    forkedItems.save(
+                            replicas.storage().stores().open(partition), logs, task::pause);
+                    replicas.storage().forkSaved(partition);
+                });
     }
 
     /// The directories with items that the cluster lacks. Does not block.

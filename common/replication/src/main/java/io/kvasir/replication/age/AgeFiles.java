@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// The files of an [AgeLedger] in a replication server's directory: `ages`, which ends with a
-/// checksum, and the verdict `reverted`, which counts by its existence.
+/// checksum, and the verdict `reverted`, which counts by its existence. `ages.former` is the first
+/// of these as the disk's previous storage id has left it.
 public record AgeFiles(Path directory) {
     private static final String HEADER = "kvasir-ages 1";
 
@@ -19,17 +20,19 @@ public record AgeFiles(Path directory) {
     record Row(ReplicaId peer, long age, long seen, boolean isMisleading, String address) {}
 
     /// @param floor the age toward a peer without a row
-    record Content(long floor, List<Row> rows) {}
+    record Content(ReplicaId owner, long floor, List<Row> rows) {}
 
     /// Whether a peer has proved that this disk went back in time.
     public boolean isReverted() {
         return Files.exists(verdict());
     }
 
-    /// Deletes the ages and the verdict. Call it only once the disk has a new storage id, which no
-    /// peer has seen yet.
+    /// Retires the ages, and deletes the verdict. Call it only once the disk has a new storage id,
+    /// which no peer has seen yet.
     public void reset() throws IOException {
-        Files.deleteIfExists(ages());
+        if (Files.exists(ages())) {
+            DurableFiles.rename(ages(), former());
+        }
         Files.deleteIfExists(verdict());
         DurableFiles.syncDirectory(directory);
     }
@@ -39,11 +42,16 @@ public record AgeFiles(Path directory) {
     }
 
     /// @return empty if the file is corrupt
-    Optional<Content> read() throws IOException {
-        if (!Files.exists(ages())) {
-            return Optional.of(new Content(0, List.of()));
-        }
-        String text = new String(Files.readAllBytes(ages()), StandardCharsets.UTF_8);
+    Optional<Content> read(ReplicaId self) throws IOException {
+        return Files.exists(ages()) ? parse(ages()) : Optional.of(new Content(self, 0, List.of()));
+    }
+
+    Optional<Content> readFormer() throws IOException {
+        return Files.exists(former()) ? parse(former()) : Optional.empty();
+    }
+
+    private static Optional<Content> parse(Path file) throws IOException {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         String body = text.substring(0, text.lastIndexOf('\n') + 1);
         if (!body.startsWith(HEADER) || !text.equals(sealed(body))) {
             return Optional.empty();
@@ -51,8 +59,9 @@ public record AgeFiles(Path directory) {
         List<String> lines = body.lines().toList();
         return Optional.of(
                 new Content(
-                        Long.parseLong(lines.get(1)),
-                        lines.stream().skip(2).map(AgeFiles::row).toList()));
+                        ReplicaId.parse(lines.get(1)),
+                        Long.parseLong(lines.get(2)),
+                        lines.stream().skip(3).map(AgeFiles::row).toList()));
     }
 
     private static Row row(String line) {
@@ -66,7 +75,8 @@ public record AgeFiles(Path directory) {
     }
 
     void write(Content content) throws IOException {
-        StringBuilder body = new StringBuilder(HEADER + "\n" + content.floor() + "\n");
+        StringBuilder body =
+                new StringBuilder(HEADER + "\n" + content.owner() + "\n" + content.floor() + "\n");
         for (Row each : content.rows()) {
             body.append(each.peer() + " " + each.age() + " " + each.seen() + " ")
                     .append(each.isMisleading() + " " + each.address() + "\n");
@@ -82,6 +92,10 @@ public record AgeFiles(Path directory) {
 
     private Path ages() {
         return directory.resolve("ages");
+    }
+
+    private Path former() {
+        return directory.resolve("ages.former");
     }
 
     private Path verdict() {

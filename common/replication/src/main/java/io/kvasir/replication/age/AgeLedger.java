@@ -6,12 +6,14 @@ import io.kvasir.replication.age.AgeFiles.Row;
 import io.kvasir.replication.age.AgeReport.Pair;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -74,7 +76,7 @@ public final class AgeLedger {
         int absentRounds;
 
         boolean isMember() {
-            return !address.equals(FORMER) && !address.equals(WITNESS);
+            return AgeLedger.isMember(address);
         }
     }
 
@@ -83,6 +85,11 @@ public final class AgeLedger {
     private final SequencedMap<ReplicaId, Peer> peers = new LinkedHashMap<>();
     private final CompletableFuture<String> verdict = new CompletableFuture<>();
     private volatile Set<ReplicaId> misleading;
+
+    /// The last report of this disk's previous storage id, for each member that may need it.
+    private final Map<ReplicaId, AgeReport> confessions = new HashMap<>();
+
+    private Map<String, List<ReplicaId>> membersByAddress = Map.of();
     private long floor;
     private boolean hasChanged;
 
@@ -92,8 +99,13 @@ public final class AgeLedger {
     public AgeLedger(ReplicaId self, AgeFiles files, LongSupplier wallMillis) throws IOException {
         this.self = self;
         this.files = files;
+        Optional<Content> intact = files.read(self);
         Content stored =
-                files.read().orElseGet(() -> new Content(wallMillis.getAsLong(), List.of()));
+                intact.orElseGet(() -> new Content(self, wallMillis.getAsLong(), List.of()));
+        if (intact.isEmpty()) {
+            files.write(stored);
+        }
+        files.readFormer().ifPresent(this::addConfessions);
         floor = stored.floor();
         for (Row row : stored.rows()) {
             Peer peer = peer(row.peer());
@@ -103,9 +115,38 @@ public final class AgeLedger {
             peer.address = row.address();
         }
         misleading = findMisleading();
+        indexMembers();
         if (files.isReverted()) {
             verdict.complete("an earlier start has found that");
         }
+    }
+
+    /// A member that was off when this disk got its new storage id has yet to learn whether the
+    /// previous one has misled others.
+    private void addConfessions(Content former) {
+        List<Row> members =
+                former.rows().stream().filter(each -> isMember(each.address())).toList();
+        long latest = members.stream().mapToLong(Row::age).max().orElse(0);
+        for (Row each : members) {
+            if (latest > each.age() + SKEW_ROUNDS) {
+                Pair pair = new Pair(each.peer(), each.age(), each.seen());
+                confessions.put(
+                        each.peer(), new AgeReport(former.owner(), true, latest, List.of(pair)));
+            }
+        }
+    }
+
+    private static boolean isMember(String address) {
+        return !address.equals(FORMER) && !address.equals(WITNESS);
+    }
+
+    private void indexMembers() {
+        membersByAddress =
+                peers.keySet().stream()
+                        .filter(id -> peer(id).isMember())
+                        .collect(
+                                Collectors.groupingBy(
+                                        id -> peer(id).address, TreeMap::new, Collectors.toList()));
     }
 
     private Peer peer(ReplicaId id) {
@@ -156,25 +197,25 @@ public final class AgeLedger {
 
     /// The report for a call to a Raft port.
     public synchronized String reportTo(String address) {
-        return report(idsAt(address));
+        return report(membersByAddress.getOrDefault(address, List.of()).stream());
     }
 
     /// The report for a call to a control plane, whose identity a node does not know beforehand.
     public synchronized String reportToWitnesses() {
         return report(
-                idsAt(WITNESS)
+                witnesses()
                         .sorted(Comparator.comparingLong((ReplicaId id) -> peer(id).age).reversed())
                         .limit(WITNESSES_REPORTED_MAX));
     }
 
     /// The report for the response to a call that came with this one.
     public synchronized String responseTo(String received) {
-        return report(AgeReport.parse(received).map(AgeReport::from).stream());
+        return report(AgeReport.parse(received).stream().limit(1).map(AgeReport::from));
     }
 
-    private Stream<ReplicaId> idsAt(String address) {
+    private Stream<ReplicaId> witnesses() {
         return peers.entrySet().stream()
-                .filter(each -> each.getValue().address.equals(address))
+                .filter(each -> each.getValue().address.equals(WITNESS))
                 .map(Map.Entry::getKey);
     }
 
@@ -184,7 +225,11 @@ public final class AgeLedger {
                         .map(id -> new Pair(id, peer(id).age, peer(id).seen))
                         .toList();
         long latest = isReverted() ? highestAge(peers.values().stream().filter(Peer::isMember)) : 0;
-        return new AgeReport(self, isReverted(), latest, pairs).text();
+        return AgeReport.text(
+                Stream.concat(
+                        Stream.of(new AgeReport(self, isReverted(), latest, pairs)),
+                        pairs.stream()
+                                .flatMap(each -> Stream.ofNullable(confessions.get(each.peer())))));
     }
 
     private static long highestAge(Stream<Peer> some) {
@@ -196,12 +241,14 @@ public final class AgeLedger {
     /// @return false if the message that came with it must be ignored, because either disk may have
     ///   gone back. A report that was merely delayed by several rounds has that effect too
     public synchronized boolean receive(String text) {
-        return AgeReport.parse(text).map(this::compare).orElse(true) && !isReverted();
+        List<Boolean> accepted = AgeReport.parse(text).stream().map(this::compare).toList();
+        return (accepted.isEmpty() || accepted.getFirst()) && !isReverted();
     }
 
     /// Takes the report of a node, or the response of a control plane.
     public synchronized void receiveFromWitness(String text) {
-        AgeReport.parse(text)
+        AgeReport.parse(text).stream()
+                .findFirst()
                 .ifPresent(report -> {
                     peer(report.from()).address = WITNESS;
                     var _ = compare(report);
@@ -241,15 +288,11 @@ public final class AgeLedger {
     /// The Raft addresses of the other members, as of the last round. After a start, they are known
     /// before any group is open.
     public synchronized List<String> addresses() {
-        return peers.values().stream()
-                .filter(Peer::isMember)
-                .map(each -> each.address)
-                .distinct()
-                .toList();
+        return List.copyOf(membersByAddress.keySet());
     }
 
     public synchronized boolean hasWitnesses() {
-        return idsAt(WITNESS).findAny().isPresent();
+        return witnesses().findAny().isPresent();
     }
 
     /// Raises the confirmed ages, and stores them with what the peers have announced. One thread at
@@ -292,7 +335,7 @@ public final class AgeLedger {
                 peers.entrySet().stream()
                         .map(each -> row(each.getKey(), each.getValue(), raised))
                         .toList();
-        return Optional.of(new Content(floor, rows));
+        return Optional.of(new Content(self, floor, rows));
     }
 
     private static Row row(ReplicaId id, Peer peer, long raised) {
@@ -322,5 +365,6 @@ public final class AgeLedger {
             floor = Math.max(floor, oldest.getValue().age);
             peers.remove(oldest.getKey());
         }
+        indexMembers();
     }
 }

@@ -20,7 +20,7 @@ record AgeReport(ReplicaId from, boolean isReverted, long latest, List<Pair> pai
         return pairs.stream().filter(each -> each.peer().equals(peer)).findAny();
     }
 
-    String text() {
+    private String line() {
         return Stream.concat(
                         Stream.of(from + "/" + isReverted + "/" + latest),
                         pairs.stream()
@@ -28,21 +28,29 @@ record AgeReport(ReplicaId from, boolean isReverted, long latest, List<Pair> pai
                 .collect(Collectors.joining(" "));
     }
 
-    /// @return empty if the text is no report
-    static Optional<AgeReport> parse(String text) {
+    /// @param reports the sender's own, and then those of its previous storage id
+    static String text(Stream<AgeReport> reports) {
+        return reports.map(AgeReport::line).collect(Collectors.joining(";"));
+    }
+
+    /// @return empty if the text is malformed
+    static List<AgeReport> parse(String text) {
         try {
-            List<String[]> words =
-                    Stream.of(text.split(" ", -1)).map(each -> each.split("/", -1)).toList();
-            String[] head = words.getFirst();
-            return Optional.of(
-                    new AgeReport(
-                            ReplicaId.parse(head[0]),
-                            Boolean.parseBoolean(head[1]),
-                            Long.parseLong(head[2]),
-                            words.stream().skip(1).map(AgeReport::pair).toList()));
+            return Stream.of(text.split(";", -1)).map(AgeReport::parseLine).toList();
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
-            return Optional.empty();
+            return List.of();
         }
+    }
+
+    private static AgeReport parseLine(String line) {
+        List<String[]> words =
+                Stream.of(line.split(" ", -1)).map(each -> each.split("/", -1)).toList();
+        String[] head = words.getFirst();
+        return new AgeReport(
+                ReplicaId.parse(head[0]),
+                Boolean.parseBoolean(head[1]),
+                Long.parseLong(head[2]),
+                words.stream().skip(1).map(AgeReport::pair).toList());
     }
 
     private static Pair pair(String[] fields) {

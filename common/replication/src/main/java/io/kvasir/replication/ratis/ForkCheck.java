@@ -47,6 +47,9 @@ final class ForkCheck {
     private final LogReader reader;
     private final AgeLedger ages;
 
+    /// The commit index that the previous process knew. Ratis's own starts at the flushed state.
+    private final long marked;
+
     /// The misleading servers at the last time that this replica was known to agree with its group.
     private volatile Set<ReplicaId> cleared = Set.of();
 
@@ -54,7 +57,9 @@ final class ForkCheck {
             RaftServer.Division replica,
             StateMachineAdapter adapter,
             LogReader reader,
-            AgeLedger ages) {
+            AgeLedger ages,
+            long marked) {
+        this.marked = marked;
         this.replica = replica;
         this.adapter = adapter;
         this.reader = reader;
@@ -90,6 +95,11 @@ final class ForkCheck {
         cleared = ages.misleading();
     }
 
+    /// Whether deleting the replica may lose entries that its group lacks.
+    boolean mayHaveForked() {
+        return isWary() && adapter.applied().index() > 0;
+    }
+
     private boolean isWary() {
         Set<ReplicaId> known = ages.misleading();
         if (cleared.containsAll(known)) {
@@ -115,9 +125,7 @@ final class ForkCheck {
             case AppendEntriesRequestProto append when isCurrent(append.getLeaderTerm()) ->
                     evidence(append);
             case InstallSnapshotRequestProto install
-                    when isCurrent(install.getLeaderTerm())
-                            && isWary()
-                            && adapter.applied().index() > 0 ->
+                    when isCurrent(install.getLeaderTerm()) && mayHaveForked() ->
                     Optional.of("a snapshot would replace entries that the leader may lack");
             default -> Optional.empty();
         };
@@ -179,7 +187,7 @@ final class ForkCheck {
                     && theirs.getTerm() > applied.term();
         }
         if (own.getTerm() != theirs.getTerm()) {
-            return index <= log.getLastCommittedIndex() || isWary();
+            return index <= Math.max(marked, log.getLastCommittedIndex()) || isWary();
         }
         if (checksum.isEmpty()) {
             return false;

@@ -554,7 +554,13 @@ final class RatisLog implements ReplicatedLog {
                     () -> context.promises().await(raftGroup),
                     () -> fitness.isFit(opened),
                     adapter::isReplacing);
-            forks = new ForkCheck(opened, adapter, context.reader(), context.ages());
+            forks =
+                    new ForkCheck(
+                            opened,
+                            adapter,
+                            context.reader(),
+                            context.ages(),
+                            context.files().marked(group));
             division = opened;
         }
 

@@ -357,6 +357,17 @@ public final class RatisReplicationServer implements ReplicationServer {
     }
 
     @Override
+    public synchronized boolean releases(GroupId group) {
+        RatisLog log = running.get(RatisNames.group(group));
+        if (log != null && log.forks().mayHaveForked()) {
+            haltForked(
+                    log,
+                    "the group has gone on without this replica's entries, as far as it knows");
+        }
+        return fork(group) != Fork.UNSAVED;
+    }
+
+    @Override
     public synchronized void forkSaved(GroupId group) {
         files.markFork(group, Fork.SAVED);
     }

@@ -124,6 +124,21 @@ final class AgeLedgerTest {
     }
 
     @Test
+    void tellsAnAbsentPeerUnderItsNewStorageId() throws IOException {
+        byte[] snapshot = Files.readAllBytes(b.file);
+        run(3, a, b);
+        b.restore(snapshot);
+        run(5, b, c);
+        AgeFiles files = new AgeFiles(b.file.getParent());
+        files.reset();
+        b.ages = new AgeLedger(ReplicaId.parse("b.new"), files, () -> 0);
+
+        assertThat(a.call(b)).isTrue();
+
+        assertThat(a.ages.misleading()).containsExactly(id("b"));
+    }
+
+    @Test
     void learnsItFromAWitness() throws IOException {
         Server plane = new Server("plane");
         byte[] snapshot = Files.readAllBytes(b.file);
@@ -150,7 +165,9 @@ final class AgeLedgerTest {
         byte[] bytes = Files.readAllBytes(b.file);
         bytes[bytes.length / 2] ^= 1;
         b.restore(bytes);
-        b.ages.advance(MEMBERS);
+        assertThat(a.call(b)).isTrue();
+        long wrongClock = 1;
+        b.ages = new AgeLedger(id("b"), new AgeFiles(b.file.getParent()), () -> wrongClock);
 
         run(3, a, b, c);
     }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvasir.replication.Fork;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.ratis.TestCluster.Node;
+import io.kvasir.replication.ratis.storage.GroupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ final class RevertedDiskIT {
     private Node a;
     private Node b;
     private Node c;
+    private long lastTermOfA;
 
     /// A round of ages takes one election timeout.
     private void startWithShortRounds() {
@@ -133,17 +135,7 @@ final class RevertedDiskIT {
     @ParameterizedTest
     @ValueSource(ints = {1, 6})
     void keepsBothHistoriesIfNobodyCouldKnow(int entriesInSecond) throws IOException {
-        startWithShortRounds();
-        c.stop();
-        takeSnapshot();
-        cluster.writeLarge("first", 3, 1);
-        awaitAging(a);
-        a.stop();
-        revert();
-        b.reopen();
-        c.restart();
-        cluster.writeLarge("second", entriesInSecond, 1);
-        awaitAging(c);
+        forkWhileAIsOff(entriesInSecond);
 
         a.restart();
 
@@ -155,6 +147,65 @@ final class RevertedDiskIT {
         forked.stop();
         forked.start();
         assertThatThrownBy(forked::reopen).isInstanceOf(LogCorruptedException.class);
+    }
+
+    /// The state was never flushed, so only the marker says which entries are committed.
+    @Test
+    void keepsCommittedEntriesAfterACrashEvenWithoutEvidence() throws IOException {
+        forkWhileAIsOff(1);
+        // With the later log, C leads.
+        await().atMost(LONG)
+                .until(() -> {
+                    Node leader = cluster.leader();
+                    boolean isLater = leader.log.leadership().term() > lastTermOfA;
+                    if (!isLater) {
+                        leader.log.resign();
+                    }
+                    return isLater;
+                });
+        cluster.write("later");
+        Files.delete(a.directory.resolve("ages"));
+        for (Node each : List.of(b, c)) {
+            each.stop();
+            Files.delete(each.directory.resolve("ages"));
+        }
+        a.restart();
+        c.restart();
+
+        await().atMost(LONG).until(() -> isForked(a));
+    }
+
+    @Test
+    void keepsAReplicaThatNoLeaderHasComparedWith() throws IOException {
+        forkWhileAIsOff(1);
+        c.stop();
+        a.state.disk().write(a.state.position(), a.state.applied());
+
+        a.restart();
+
+        await().atMost(LONG).until(() -> !a.server.ages().misleading().isEmpty());
+        assertThat(a.server.releases(cluster.group)).isFalse();
+        a.server.forkSaved(cluster.group);
+        assertThat(a.server.releases(cluster.group)).isTrue();
+    }
+
+    private void forkWhileAIsOff(int entriesInSecond) throws IOException {
+        startWithShortRounds();
+        c.stop();
+        takeSnapshot();
+        cluster.writeLarge("first", 3, 1);
+        awaitAging(a);
+        await().atMost(LONG)
+                .until(() ->
+                        new GroupFiles(a.directory).marked(cluster.group)
+                                >= a.state.position().index());
+        lastTermOfA = a.log.leadership().term();
+        a.stop();
+        revert();
+        b.reopen();
+        c.restart();
+        cluster.writeLarge("second", entriesInSecond, 1);
+        awaitAging(c);
     }
 
     private boolean isForked(Node node) {
