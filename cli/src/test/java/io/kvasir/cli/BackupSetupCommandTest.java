@@ -297,6 +297,7 @@ class BackupSetupCommandTest {
                     .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
             MapCopies.write(
                     new BackupStore(objects, ArchiveKeys.NONE),
+                    0,
                     MapUpdate.newBuilder().setCluster(1).setVersion(9).build());
         }
         describe("rebuild{source_cluster:1}");
@@ -317,6 +318,7 @@ class BackupSetupCommandTest {
                     .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
             MapCopies.write(
                     store,
+                    0,
                     TextFormat.parse(
                             "cluster:1 tables{" + table.formatted("secret") + "}",
                             MapUpdate.class));
@@ -349,6 +351,7 @@ class BackupSetupCommandTest {
                     .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
             MapCopies.write(
                     store,
+                    0,
                     TextFormat.parse(
                             """
                             cluster:1 tables{name:'Orders' id:'t2' keyspace:9 state:ACTIVE
@@ -525,7 +528,7 @@ class BackupSetupCommandTest {
             BackupStore store = new BackupStore(objects, ArchiveKeys.of(List.of(KEY)));
             new ArchiveMarks(store, 1)
                     .writeSetup(ArchivedSetup.newBuilder().setSetup(access).build());
-            MapCopies.write(store, TextFormat.parse("cluster:1 " + tables, MapUpdate.class));
+            MapCopies.write(store, 0, TextFormat.parse("cluster:1 " + tables, MapUpdate.class));
         }
     }
 

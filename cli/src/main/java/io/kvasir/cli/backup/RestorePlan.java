@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -131,9 +132,28 @@ record RestorePlan(
                 problems.add(table + ": " + each.getError());
             } else if (!restorable.contains(table)) {
                 problems.add(table + ": it has no backup and no restorable time");
+            } else if (isOnlyAbandoned(each, backups, timeMs)) {
+                problems.add(
+                        table
+                                + ": it went back to an earlier state, and only the history that it abandoned is archived");
             }
         }
         return problems;
+    }
+
+    /// Whether a table had begun a new history by the time, of which no state is restorable.
+    private static boolean isOnlyAbandoned(
+            RecoveryStatus table, List<Backup> backups, long timeMs) {
+        LongPredicate isInHistory = ms -> table.getHistoryFromMs() <= ms && ms <= timeMs;
+        return table.hasHistoryFromMs()
+                && table.getHistoryFromMs() <= timeMs
+                && table.getWindowsList().stream()
+                        .noneMatch(window -> isInHistory.test(window.getFromMs()))
+                && backups.stream()
+                        .noneMatch(backup ->
+                                backup.getState() == Backup.State.AVAILABLE
+                                        && backup.getTable().getId().equals(table.getTableId())
+                                        && isInHistory.test(backup.getTimeMs()));
     }
 
     /// Returns the latest time to which all tables of the newest plan can be restored, if any.

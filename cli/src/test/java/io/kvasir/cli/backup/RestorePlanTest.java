@@ -73,6 +73,29 @@ class RestorePlanTest {
     }
 
     @Test
+    void reportsATableOfWhichOnlyAnAbandonedHistoryIsArchived() {
+        RecoveryStatus.Builder reverted = recovery("Orders").setHistoryFromMs(30);
+        List<RecoveryStatus> abandoned = List.of(reverted.build());
+
+        assertThat(
+                        RestorePlan.of(List.of(backup("Orders", 25)), abandoned, Long.MAX_VALUE)
+                                .problems())
+                .singleElement()
+                .asString()
+                .contains("Orders", "abandoned");
+        assertThat(RestorePlan.of(List.of(), abandoned, 15).problems()).isEmpty();
+        assertThat(RestorePlan.of(List.of(backup("Orders", 35)), abandoned, 99).problems())
+                .isEmpty();
+        assertThat(
+                        RestorePlan.of(
+                                        List.of(),
+                                        List.of(reverted.addWindows(window(31, 40)).build()),
+                                        99)
+                                .problems())
+                .isEmpty();
+    }
+
+    @Test
     void usesABackupWithinAGap() {
         assertThat(RestorePlan.of(BACKUPS, RECOVERABLE, 27).sources().get("Orders").getBackupId())
                 .isEqualTo("b25");

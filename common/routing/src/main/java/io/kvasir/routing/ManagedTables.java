@@ -18,6 +18,8 @@ import io.kvasir.proto.internal.v1.CreateManagedRequest;
 import io.kvasir.proto.internal.v1.GetTimeRequest;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
+import io.kvasir.proto.internal.v1.MarkStateRequest;
+import io.kvasir.proto.internal.v1.MarkStateResponse;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.TableResponse;
@@ -61,6 +63,25 @@ public final class ManagedTables {
                                         false,
                                         deadline))
                 .getNowMs();
+    }
+
+    /// Has the control plane check the archive's markers, and commit one for its present state. One
+    /// of an earlier release does neither.
+    public MarkStateResponse markState(MarkStateRequest archived, Deadline deadline) {
+        try {
+            return DataPlane.await(
+                    core.controlPlane()
+                            .call(
+                                    ManagedTablesGrpc.getMarkStateMethod(),
+                                    archived,
+                                    false,
+                                    deadline));
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED) {
+                throw e;
+            }
+            return MarkStateResponse.newBuilder().setHistory(archived.getHistory()).build();
+        }
     }
 
     /// Fails with INVALID_ARGUMENT until all servers support backups and global tables.

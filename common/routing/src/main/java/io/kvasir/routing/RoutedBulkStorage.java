@@ -62,15 +62,28 @@ final class RoutedBulkStorage implements BulkStorage {
 
     @Override
     public List<Cut> cut(KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline) {
+        var request =
+                CutRequest.newBuilder()
+                        .setVersionMin(closedMin)
+                        .setRulesVersionMin(rulesVersionMin);
+        return cut(range, request.build(), deadline);
+    }
+
+    @Override
+    public List<Cut> mark(KeyRange range, long version, long confirmed, Deadline deadline) {
+        var request =
+                CutRequest.newBuilder()
+                        .setVersionMin(version)
+                        .setMark(true)
+                        .setConfirmed(confirmed);
+        return cut(range, request.build(), deadline);
+    }
+
+    private List<Cut> cut(KeyRange range, CutRequest request, Deadline deadline) {
         var call =
                 new Call<>(
                         StorageGrpc.getCutMethod(),
-                        part ->
-                                CutRequest.newBuilder()
-                                        .setRange(part)
-                                        .setVersionMin(closedMin)
-                                        .setRulesVersionMin(rulesVersionMin)
-                                        .build(),
+                        part -> request.toBuilder().setRange(part).build(),
                         CutResponse::getError,
                         Duration.ZERO);
         List<Cut> cuts = new ArrayList<>();
@@ -147,8 +160,11 @@ final class RoutedBulkStorage implements BulkStorage {
     }
 
     @Override
-    public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
-        return execution.network().await(LogWatchRun.cut(execution, positions, deadline));
+    public Map<KeyspaceId, Long> cutIdle(
+            Map<KeyspaceId, Long> positions, boolean areMarkers, Deadline deadline) {
+        return execution
+                .network()
+                .await(LogWatchRun.cut(execution, positions, areMarkers, deadline));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.kvasir.control.service;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
@@ -23,16 +24,20 @@ import io.kvasir.proto.internal.v1.GetTimeRequest;
 import io.kvasir.proto.internal.v1.GetTimeResponse;
 import io.kvasir.proto.internal.v1.ManagedChange;
 import io.kvasir.proto.internal.v1.ManagedTablesGrpc;
+import io.kvasir.proto.internal.v1.MarkStateRequest;
+import io.kvasir.proto.internal.v1.MarkStateResponse;
 import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.TableResponse;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /// The kvasir.internal.v1.ManagedTables service, which is linearizable like [TablesService].
 final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase {
     private final TablesService tables;
+    private final CommandLog commands;
     private final TableSizes sizes;
     private final StrongRegions regions;
     private final LeaderGate gate;
@@ -43,6 +48,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
 
     ManagedTablesService(
             TablesService tables,
+            CommandLog commands,
             TableSizes sizes,
             StrongRegions regions,
             LeaderGate gate,
@@ -52,6 +58,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
             LiveCluster cluster) {
         this.cluster = cluster;
         this.tables = tables;
+        this.commands = commands;
         this.sizes = sizes;
         this.regions = regions;
         this.gate = gate;
@@ -131,6 +138,33 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                     gate.requireLeading();
                     long now = ClusterTime.of(cluster.snapshot()).map(ClusterTime::ms).orElse(0L);
                     return GetTimeResponse.newBuilder().setNowMs(now).build();
+                });
+    }
+
+    @Override
+    public void markState(MarkStateRequest request, StreamObserver<MarkStateResponse> reply) {
+        Calls.respond(
+                reply,
+                () -> {
+                    gate.passReadBarrier();
+                    Calls.run(
+                            commands,
+                            gate,
+                            new Command.MarkState(
+                                    request.getHistory(),
+                                    request.getMarkersList(),
+                                    ThreadLocalRandom.current().nextLong(),
+                                    clock.instant()));
+                    gate.passReadBarrier();
+                    ClusterState now = state.get();
+                    return MarkStateResponse.newBuilder()
+                            .setHistory(Math.max(now.history().number(), request.getHistory()))
+                            .setBeganAtMs(now.history().beganAtMs())
+                            .setMarker(now.history().markers().newest())
+                            .setMapVersion(now.history().markedVersion())
+                            .setUsersVersion(now.config().users().getVersion())
+                            .setSettingsVersion(now.config().settings().getVersion())
+                            .build();
                 });
     }
 

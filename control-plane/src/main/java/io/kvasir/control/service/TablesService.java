@@ -92,7 +92,8 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
 
     /// The internal service for the managed state of the same tables.
     public BindableService managed(LiveCluster cluster) {
-        return new ManagedTablesService(this, sizes, regions, gate, state, waits, clock, cluster);
+        return new ManagedTablesService(
+                this, commands, sizes, regions, gate, state, waits, clock, cluster);
     }
 
     @Override

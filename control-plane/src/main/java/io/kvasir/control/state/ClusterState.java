@@ -45,6 +45,7 @@ public final class ClusterState {
     private TreePMap<NodeId, Instant> maintenance = TreePMap.empty();
     private int replicationFactor;
     private HeldConfig config = HeldConfig.NONE;
+    private History history = History.FIRST;
     private Registry registry = Registry.NONE;
     // Lookup indexes derived from the fields above.
     private TreePMap<Bytes, PartitionId> byStart = TreePMap.empty();
@@ -68,6 +69,7 @@ public final class ClusterState {
         maintenance = from.maintenance;
         replicationFactor = from.replicationFactor;
         config = from.config;
+        history = from.history;
         nodes = from.nodes;
         catalog = from.catalog;
         partitions = from.partitions;
@@ -236,6 +238,10 @@ public final class ClusterState {
         return config;
     }
 
+    public History history() {
+        return history;
+    }
+
     /// The nodes being drained.
     public NavigableSet<NodeId> draining() {
         return draining;
@@ -368,6 +374,7 @@ public final class ClusterState {
             case StateRecord.PartitionRetired gone -> retired = retired.plus(gone.id());
             case StateRecord.RegistryPut put -> registry = put.registry();
             case StateRecord.ConfigPut put -> config = config.merged(put.config());
+            case StateRecord.HistoryPut put -> history = put.history();
             case StateRecord.LeaderZonePut put -> leaderZone = put.zone();
             case StateRecord.MaintenancePut(NodeId node, Instant until) ->
                     maintenance =
@@ -429,6 +436,7 @@ public final class ClusterState {
                 && maintenance.equals(that.maintenance)
                 && replicationFactor == that.replicationFactor
                 && config.equals(that.config)
+                && history.equals(that.history)
                 && registry.equals(that.registry)
                 && draining.equals(that.draining);
     }

@@ -246,6 +246,10 @@ public sealed interface Command {
     /// Restores the users or settings that a recovery has lost, from a server's copy of them.
     record RestoreConfig(ClusterId cluster, HeldConfig copy) implements Command {}
 
+    /// Checks the markers of an archive's newest history, and adds one; see [History].
+    record MarkState(long history, List<Long> markers, long random, Instant now)
+            implements Command {}
+
     /// @param version that of the registry which it replaces
     record ReplaceRegistry(long version, Registry next) implements Command {}
 }

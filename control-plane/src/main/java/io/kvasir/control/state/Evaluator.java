@@ -72,6 +72,7 @@ public final class Evaluator {
                     Evaluation.done(new StateRecord.LeaderZonePut(set.zone()));
             case Command.ChangeConfig change -> ConfigChanges.change(state, change);
             case Command.RestoreConfig restore -> ConfigChanges.restore(state, restore);
+            case Command.MarkState mark -> History.mark(state, mark);
             case Command.ReplaceRegistry(long version, Registry next) ->
                     version == state.registry().version()
                             ? Evaluation.done(new StateRecord.RegistryPut(next))

@@ -78,6 +78,9 @@ public final class StateCodec {
             wire.setConfig(state.config().toWire())
                     .setRecoveredVersion(state.config().recoveredVersion());
         }
+        if (!state.history().equals(History.FIRST)) {
+            wire.setHistory(state.history().toWire());
+        }
         state.mark().ifPresent(mark -> wire.setCluster(toWire(mark)));
         return wire.build().toByteArray();
     }
@@ -110,6 +113,7 @@ public final class StateCodec {
                     new StateRecord.ConfigPut(
                             HeldConfig.of(wire.getConfig())
                                     .recoveredAt(wire.getRecoveredVersion())));
+            records.add(new StateRecord.HistoryPut(History.fromWire(wire.getHistory())));
             wire.getNodeMarksList().forEach(mark -> records.add(fromWire(mark)));
             wire.getSplitsList()
                     .forEach(entry -> records.add(new StateRecord.SplitPut(fromWire(entry))));
@@ -152,6 +156,7 @@ public final class StateCodec {
             case StateRecord.PartitionRetired gone -> wire.setPartitionRetired(gone.id().value());
             case StateRecord.RegistryPut put -> wire.setRegistry(put.registry().stored());
             case StateRecord.ConfigPut put -> wire.setConfig(put.config().toWire());
+            case StateRecord.HistoryPut put -> wire.setHistory(put.history().toWire());
             case StateRecord.LeaderZonePut put -> wire.setLeaderZone(put.zone());
             case StateRecord.MaintenancePut put ->
                     wire.setMaintenance(toWire(put.node(), put.until()));
@@ -188,6 +193,7 @@ public final class StateCodec {
                     new StateRecord.ReplicationFactorPut(wire.getReplicationFactor());
             case REGISTRY -> new StateRecord.RegistryPut(new Registry(wire.getRegistry()));
             case CONFIG -> new StateRecord.ConfigPut(HeldConfig.of(wire.getConfig()));
+            case HISTORY -> new StateRecord.HistoryPut(History.fromWire(wire.getHistory()));
             case LEADER_ZONE -> new StateRecord.LeaderZonePut(wire.getLeaderZone());
             case RECORD_NOT_SET ->
                     throw new IllegalStateException(

@@ -50,5 +50,7 @@ public sealed interface StateRecord {
 
     record ConfigPut(HeldConfig config) implements StateRecord {}
 
+    record HistoryPut(History history) implements StateRecord {}
+
     record RegistryPut(Registry registry) implements StateRecord {}
 }

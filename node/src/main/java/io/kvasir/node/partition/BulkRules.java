@@ -4,6 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.LogRule;
 import io.kvasir.proto.internal.v1.RegionRule;
 import io.kvasir.proto.internal.v1.WriteMode;
@@ -42,12 +43,31 @@ public record BulkRules(Optional<LogRule> log, Optional<RegionRule> region, Writ
                 log.map(rule -> rule.toBuilder().setSince(version).build()), region, writeMode);
     }
 
+    public Markers markers() {
+        return log.map(rule -> Markers.fromWire(rule.getMarkers())).orElse(Markers.NONE);
+    }
+
+    public BulkRules with(Markers markers) {
+        // An empty field would make the stored rules differ from those of a replica of level 11.
+        return new BulkRules(
+                log.map(rule ->
+                        markers.equals(Markers.NONE)
+                                ? rule.toBuilder().clearMarkers().build()
+                                : rule.toBuilder().setMarkers(markers.toWire()).build()),
+                region,
+                writeMode);
+    }
+
     /// Applies these rules to a partition, or to the two that a merge joins. The log is complete
-    /// from where it is in each; one that has no log yet starts at its present version.
+    /// from where it is in each; one that has no log yet starts at its present version. It keeps
+    /// the markers that each has.
     public BulkRules appliedTo(KeyspaceId table, List<PartitionState> partitions) {
-        return loggedSince(
+        List<PartitionState> owners =
                 partitions.stream()
                         .filter(state -> state.range().overlaps(GlobalKey.keyspaceRange(table)))
+                        .toList();
+        long since =
+                owners.stream()
                         .mapToLong(state ->
                                 state.tables()
                                         .bulk(table)
@@ -55,6 +75,12 @@ public record BulkRules(Optional<LogRule> log, Optional<RegionRule> region, Writ
                                         .map(LogRule::getSince)
                                         .orElse(state.hybridTime()))
                         .max()
-                        .orElse(0));
+                        .orElse(0);
+        return loggedSince(since)
+                .with(
+                        owners.stream()
+                                .map(state -> state.tables().bulk(table).markers())
+                                .reduce(Markers::and)
+                                .orElse(Markers.NONE));
     }
 }

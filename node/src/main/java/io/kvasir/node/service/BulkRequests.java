@@ -198,8 +198,9 @@ final class BulkRequests {
                     .isEmpty()) {
                 return List.of();
             }
-            cut = Cuts.cut(state, target.replica.store(), target.keys);
-            return Cuts.ENTRY;
+            CutResponse taken = Cuts.cut(state, target.replica.store(), target.keys);
+            cut = taken;
+            return Cuts.entry(state, target.table(), request, taken);
         }
 
         @Override
@@ -276,7 +277,7 @@ final class BulkRequests {
         return leader(range, ClusterCodec.range(range.getStart(), range.getEnd()), false, caller)
                 .thenCompose(target ->
                         request.getCut()
-                                ? cutIdle(target, positions, caller)
+                                ? cutIdle(target, positions, request.getMarkers(), caller)
                                 : awaitChanges(target, positions, waitNanos, caller))
                 .thenApply(WatchLogsResponse.Builder::build);
     }
@@ -284,7 +285,10 @@ final class BulkRequests {
     /// Takes a cut with one exclusive entry, and then checks which tables' logs are idle. The logs
     /// are read after that entry, and not during its evaluation, which blocks all writes.
     private CompletableFuture<WatchLogsResponse.Builder> cutIdle(
-            Target target, Map<KeyspaceId, Long> positions, IncomingCall caller) {
+            Target target,
+            Map<KeyspaceId, Long> positions,
+            boolean areMarkers,
+            IncomingCall caller) {
         requireReady(target);
         AtomicReference<PartitionState> atCut = new AtomicReference<>();
         SystemCommand command =
@@ -301,8 +305,11 @@ final class BulkRequests {
                         throw new RejectedException(
                                 ErrorCode.REJECTED, "the cut was not committed");
                     }
+                    List<Integer> reverted =
+                            areMarkers ? IdleLogs.lackingMarkers(state, positions) : List.of();
                     return changed(target, positions, state.locks() > 0, caller)
-                            .thenApply(response -> response.setClosed(state.hybridTime()));
+                            .thenApply(response ->
+                                    response.addAllChanged(reverted).setClosed(state.hybridTime()));
                 });
     }
 

@@ -182,7 +182,7 @@ class BulkStorageIT {
             KeyRange keys = setRules(new KeyspaceId(i), 1, 3600, 0, WriteMode.WRITE_MODE_OPEN);
             positions.put(new KeyspaceId(i), bulk.cut(keys, 0, 1, deadline()).getFirst().present());
         }
-        Map<KeyspaceId, Long> closed = bulk.cutIdle(positions, deadline());
+        Map<KeyspaceId, Long> closed = bulk.cutIdle(positions, false, deadline());
         assertThat(closed).containsOnlyKeys(positions.keySet());
         assertThat(Set.copyOf(closed.values()))
                 .as("each entry has its own version")
@@ -204,7 +204,7 @@ class BulkStorageIT {
         KeyspaceId deleted = new KeyspaceId(22);
         positions.put(trimmed, 1L);
         setRules(deleted, 2, 3600, 0, WriteMode.WRITE_MODE_FROZEN);
-        assertThat(bulk.cutIdle(positions, deadline()))
+        assertThat(bulk.cutIdle(positions, false, deadline()))
                 .hasSize(17)
                 .doesNotContainKeys(written, trimmed, deleted);
     }

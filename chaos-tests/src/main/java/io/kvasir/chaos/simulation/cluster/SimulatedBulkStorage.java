@@ -49,9 +49,15 @@ public abstract class SimulatedBulkStorage implements BulkStorage {
     }
 
     @Override
-    public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+    public List<Cut> mark(KeyRange range, long version, long confirmed, Deadline deadline) {
+        return router.core.bulk().mark(range, version, confirmed, begin(range));
+    }
+
+    @Override
+    public Map<KeyspaceId, Long> cutIdle(
+            Map<KeyspaceId, Long> positions, boolean areMarkers, Deadline deadline) {
         positions.keySet().forEach(table -> beforeCall(GlobalKey.keyspaceRange(table)));
-        return router.core.bulk().cutIdle(positions, router.host.deadline(timeout));
+        return router.core.bulk().cutIdle(positions, areMarkers, router.host.deadline(timeout));
     }
 
     @Override

@@ -5,27 +5,25 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The copies of clusters' users and settings in an encrypted archive.
 public final class ConfigCopies {
     public static final String ROOT = MapCopies.ROOT + "config/";
 
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{16}");
-    private static final int COPIES_MAX = 3;
 
     private ConfigCopies() {}
 
-    /// Stores a copy, and deletes its cluster's oldest ones. Does nothing unless the archive is
-    /// encrypted and the cluster holds something. The named secrets are left out: they include the
-    /// archive's next key, which must not be readable with the present one.
-    public static void write(BackupStore archive, ClusterConfig config) {
+    /// Stores a copy, and deletes the oldest ones of its history. Does nothing unless the archive
+    /// is encrypted and the cluster holds something, or may have held something before it went
+    /// back. The named secrets are left out: they include the archive's next key, which must not be
+    /// readable with the present one.
+    public static void write(BackupStore archive, long history, ClusterConfig config) {
         long version = config.getUsers().getVersion() + config.getSettings().getVersion();
-        if (archive.isEncrypted() && version > 0) {
-            archive.put(
-                    directory(config.getCluster()) + BackupStore.hex(version),
-                    config.toBuilder().clearSecrets().build());
-            newestFirst(archive, config.getCluster()).skip(COPIES_MAX).forEach(archive::delete);
+        if (archive.isEncrypted() && (version > 0 || history > 0)) {
+            CopyNames names = names(archive, config.getCluster());
+            archive.put(names.name(history, version), config.toBuilder().clearSecrets().build());
+            names.deleteOldest(history);
         }
     }
 
@@ -36,19 +34,18 @@ public final class ConfigCopies {
                 .toList();
     }
 
+    /// Returns the newest copy of the newest history that has one. Versions of different histories
+    /// cannot be compared.
     public static Optional<ClusterConfig> newest(BackupStore archive, long cluster) {
-        return newestFirst(archive, cluster)
-                .findFirst()
-                .map(name -> archive.getAuthentic(name, ClusterConfig.parser()));
+        return names(archive, cluster)
+                .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, ClusterConfig.parser()));
     }
 
-    private static Stream<String> newestFirst(BackupStore archive, long cluster) {
-        return archive.list(directory(cluster)).reversed().stream()
-                .filter(NUMBER.asMatchPredicate())
-                .map(directory(cluster)::concat);
+    public static void deleteAbandoned(BackupStore archive, long cluster, long history) {
+        names(archive, cluster).deleteBefore(history);
     }
 
-    private static String directory(long cluster) {
-        return ROOT + BackupStore.hex(cluster) + "/";
+    private static CopyNames names(BackupStore archive, long cluster) {
+        return new CopyNames(archive, ROOT + BackupStore.hex(cluster) + "/");
     }
 }

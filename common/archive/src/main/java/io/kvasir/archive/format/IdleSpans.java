@@ -65,21 +65,24 @@ public final class IdleSpans {
         return spans;
     }
 
+    /// Returns the number of the object that follows those of one writer.
+    public long nextSequence() {
+        return objects.isEmpty()
+                ? 0
+                : HexFormat.fromHexDigitsToLong(
+                                objects.getLast(), HEX_DIGITS + 1, 2 * HEX_DIGITS + 1)
+                        + 1;
+    }
+
     /// Stores the successor of a writer's spans. The previous object stays for concurrent readers.
     public void replaceWith(
             IdleSpans next, BackupStore archive, long writer, RandomGenerator random) {
-        long sequence =
-                objects.isEmpty()
-                        ? 0
-                        : HexFormat.fromHexDigitsToLong(
-                                        objects.getLast(), HEX_DIGITS + 1, 2 * HEX_DIGITS + 1)
-                                + 1;
         archive.put(
                 ROOT
                         + String.join(
                                 "-",
                                 BackupStore.hex(writer),
-                                BackupStore.hex(sequence),
+                                BackupStore.hex(nextSequence()),
                                 BackupStore.hex(random.nextLong())),
                 next.toWire());
         objects.reversed().stream().skip(1).forEach(name -> archive.delete(ROOT + name));

@@ -7,49 +7,57 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// The copies of clusters' partition maps in an archive, from which lost control planes are
-/// rebuilt.
+/// rebuilt. A copy of a later history is newer than any of an earlier one, whatever its version.
 public final class MapCopies {
     public static final String ROOT = "maps/";
-    private static final Pattern NAME = Pattern.compile("maps/[0-9a-f]{16}/[0-9a-f]{16}");
-    private static final int COPIES_MAX = 3;
+    private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}/" + CopyNames.NAME);
 
     private MapCopies() {}
 
-    /// Stores a full map, and deletes its cluster's oldest copies.
-    public static void write(BackupStore archive, MapUpdate map) {
-        archive.put(directory(map.getCluster()) + BackupStore.hex(map.getVersion()), map);
-        names(archive, directory(map.getCluster())).reversed().stream()
-                .skip(COPIES_MAX)
-                .forEach(archive::delete);
+    /// Stores a full map, and deletes the oldest copies of its history.
+    public static void write(BackupStore archive, long history, MapUpdate map) {
+        CopyNames names = names(archive, map.getCluster());
+        archive.put(names.name(history, map.getVersion()), map);
+        names.deleteOldest(history);
     }
 
     public static List<Long> clusters(BackupStore archive) {
-        return names(archive, ROOT).stream()
-                .map(name ->
-                        HexFormat.fromHexDigitsToLong(name, ROOT.length(), name.lastIndexOf('/')))
+        return archive.list(ROOT).stream()
+                .filter(NAME.asMatchPredicate())
+                .map(name -> HexFormat.fromHexDigitsToLong(name, 0, name.indexOf('/')))
                 .distinct()
                 .toList();
     }
 
     public static Optional<MapUpdate> newest(BackupStore archive, long cluster) {
-        return newestName(archive, cluster).map(name -> archive.get(name, MapUpdate.parser()));
+        return newest(archive, cluster, Long.MAX_VALUE);
     }
 
     /// Like [#newest], but throws [CorruptArchiveException] unless a holder of a key wrote it.
     public static Optional<MapUpdate> newestAuthentic(BackupStore archive, long cluster) {
-        return newestName(archive, cluster)
-                .map(name -> archive.getAuthentic(name, MapUpdate.parser()));
+        return names(archive, cluster)
+                .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, MapUpdate.parser()));
     }
 
-    private static Optional<String> newestName(BackupStore archive, long cluster) {
-        return names(archive, directory(cluster)).reversed().stream().findFirst();
-    }
-
-    private static List<String> names(BackupStore archive, String directory) {
-        return archive.list(directory).stream()
-                .map(name -> directory + name)
-                .filter(NAME.asMatchPredicate())
+    /// Returns the last map of each history before this one.
+    public static List<MapUpdate> abandoned(BackupStore archive, long cluster, long history) {
+        return names(archive, cluster).histories().stream()
+                .filter(earlier -> earlier < history)
+                .flatMap(earlier -> newest(archive, cluster, earlier).stream())
                 .toList();
+    }
+
+    public static void deleteAbandoned(BackupStore archive, long cluster, long history) {
+        names(archive, cluster).deleteBefore(history);
+    }
+
+    private static Optional<MapUpdate> newest(BackupStore archive, long cluster, long historyMax) {
+        return names(archive, cluster)
+                .newest(historyMax, name -> archive.get(name, MapUpdate.parser()));
+    }
+
+    private static CopyNames names(BackupStore archive, long cluster) {
+        return new CopyNames(archive, directory(cluster));
     }
 
     static String directory(long cluster) {

@@ -117,6 +117,39 @@ public final class TableArchive {
         }
     }
 
+    /// The end of the archive, from which the next manifest continues.
+    ///
+    /// @param logMarker that of the last segment; 0 if it has none
+    /// @param baseMarker that of a base that ends after the last segment, or else 0
+    /// @param historyFrom see [RecoveryManifest#getHistoryFrom]
+    public record Head(Timeline timeline, long logMarker, long baseMarker, long historyFrom) {}
+
+    /// A corrupt manifest counts as one without a marker. Nothing continues from it anyway.
+    public Head head() {
+        try {
+            return withTimeline(timeline -> {
+                RecoveryManifest last =
+                        timeline.lastSegment()
+                                .map(this::manifest)
+                                .orElse(RecoveryManifest.getDefaultInstance());
+                return new Head(timeline, last.getMarker(), baseMarker(timeline), last.getHistoryFrom());
+            });
+        } catch (CorruptArchiveException _) {
+            return new Head(timeline(), 0, 0, 0);
+        }
+    }
+
+    private long baseMarker(Timeline timeline) {
+        try {
+            return timeline.newestBase()
+                    .filter(base -> base.to() > timeline.end())
+                    .map(base -> manifest(base).getMarker())
+                    .orElse(0L);
+        } catch (CorruptArchiveException _) {
+            return 0;
+        }
+    }
+
     public Timeline timeline() {
         return new Timeline(
                 archive.list(manifests).stream()
@@ -154,6 +187,25 @@ public final class TableArchive {
 
     public void commit(Span span, RecoveryManifest manifest) {
         archive.put(name(span), manifest);
+    }
+
+    /// Ends the log of a table that no longer exists, so that nothing restores it unasked.
+    ///
+    /// @return the manifest of the last segment; empty if there is none, or it is corrupt
+    public Optional<RecoveryManifest> commitDeletion() {
+        try {
+            return withTimeline(timeline ->
+                    timeline.lastSegment()
+                            .map(last -> {
+                                RecoveryManifest manifest = manifest(last);
+                                if (!manifest.getDeleted()) {
+                                    commit(last, manifest.toBuilder().setDeleted(true).build());
+                                }
+                                return manifest;
+                            }));
+        } catch (CorruptArchiveException _) {
+            return Optional.empty();
+        }
     }
 
     /// Extends the last segment over the table's span among the [IdleSpans], if it has one.

@@ -391,7 +391,7 @@ class ArchiveFormatTest {
                 record("c", 21, "1"),
                 record("a", 22, "3"));
         MapCopies.write(
-                store,
+                store, 0,
                 MapUpdate.newBuilder().setCluster(-7).setVersion(3).addTables(TABLE).build());
     }
 

@@ -27,7 +27,7 @@ class ConfigCopiesTest {
 
     @Test
     void anUnencryptedArchiveGetsNothing() throws IOException {
-        ConfigCopies.write(plain, config(1));
+        ConfigCopies.write(plain, 0, config(1));
         assertThat(objects.list("")).isEmpty();
     }
 
@@ -39,7 +39,7 @@ class ConfigCopiesTest {
                         ArchiveKeys.read(
                                 Files.writeString(directory.resolve("key"), "ab".repeat(32))));
         LongStream.of(2, 3, 17, 4, 1)
-                .forEach(version -> ConfigCopies.write(encrypted, config(version)));
+                .forEach(version -> ConfigCopies.write(encrypted, 0, config(version)));
 
         assertThat(objects.list("")).hasSize(3);
         assertThat(ConfigCopies.clusters(encrypted)).containsExactly(5L);

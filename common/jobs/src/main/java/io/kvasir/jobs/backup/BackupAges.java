@@ -9,6 +9,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.routing.map.ClusterMap;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -98,6 +99,7 @@ final class BackupAges {
         Map<String, Long> latest = new HashMap<>();
         List<String> unconfigured = new ArrayList<>();
         List<String> stalled = new ArrayList<>();
+        List<RecoveryStatus> statuses = new ArrayList<>();
         for (Table table : recovered) {
             var recovery = table.managed().recovery().orElseThrow();
             Optional<Job> own = BackupWatcher.job(jobs, table);
@@ -118,6 +120,7 @@ final class BackupAges {
                                     Math.max(recovery.enabledAt().toEpochMilli(), idleToMs),
                                     Math::max);
             latest.put(table.id(), latestMs);
+            statuses.add(state.getStatus());
             if (!context.stores().containsKey(recovery.archive())) {
                 unconfigured.add(table.name().value());
             } else if (context.nowMs() - Math.max(latestMs, state.getArchivedAtMs())
@@ -127,7 +130,7 @@ final class BackupAges {
                 stalled.add(table.name().value());
             }
         }
-        problems = problems(unconfigured, stalled);
+        problems = problems(unconfigured, stalled, statuses);
         publish(continuous, archivedMs, recovered, latest);
     }
 
@@ -135,7 +138,8 @@ final class BackupAges {
         return problems;
     }
 
-    private static List<HealthProblem> problems(List<String> unconfigured, List<String> stalled) {
+    private List<HealthProblem> problems(
+            List<String> unconfigured, List<String> stalled, List<RecoveryStatus> statuses) {
         List<HealthProblem> found = new ArrayList<>();
         if (!unconfigured.isEmpty()) {
             found.add(
@@ -154,6 +158,7 @@ final class BackupAges {
                                     + " are not being archived",
                             "`kvasir table recovery TABLE` shows the cause; repair it before the change log is trimmed"));
         }
+        Reverts.ofTables(statuses, context.nowMs()).ifPresent(found::add);
         return found;
     }
 

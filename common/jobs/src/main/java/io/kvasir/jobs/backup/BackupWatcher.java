@@ -3,8 +3,6 @@ package io.kvasir.jobs.backup;
 import com.google.common.base.Suppliers;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupCatalog;
-import io.kvasir.archive.format.BackupStore;
-import io.kvasir.archive.format.MapCopies;
 import io.kvasir.jobs.Job;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.ClusterCodec;
@@ -14,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,9 +38,6 @@ final class BackupWatcher {
     private final Supplier<ClusterMap> maps;
     private final Map<String, Table> woken = new HashMap<>();
     private ClusterMap examined = ClusterMap.EMPTY;
-    private ClusterMap compared = ClusterMap.EMPTY;
-    private List<?> copied = List.of();
-    private Map<String, BackupStore> stores = Map.of();
 
     BackupWatcher(BackupContext context, Supplier<ClusterMap> maps) {
         this.context = context;
@@ -149,21 +143,5 @@ final class BackupWatcher {
         if (clusterMs > 0) {
             context.jobs().resumeAllStranded(Instant.ofEpochMilli(clusterMs), RestoreJob::isResult);
         }
-    }
-
-    /// Copies the map to the default archive if it has changed.
-    void copyMap() {
-        ClusterMap map = maps.get();
-        Map<String, BackupStore> now = context.stores();
-        if (now.isEmpty() || (map.equals(compared) && now.equals(stores))) {
-            return;
-        }
-        List<?> content = List.of(now, map.version(), List.copyOf(map.tables()));
-        if (map.isComplete() && map.cluster() != 0 && !content.equals(copied)) {
-            MapCopies.write(context.store(""), map.toUpdate());
-            copied = content;
-        }
-        compared = map;
-        stores = now;
     }
 }

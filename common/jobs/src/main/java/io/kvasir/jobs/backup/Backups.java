@@ -1,7 +1,6 @@
 package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
-import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
@@ -61,10 +60,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The facade of backups and point-in-time recovery, with one method per call of
 /// `kvasir.v1.Backups`. Methods block until the caller's deadline at most, and throw
@@ -98,12 +97,14 @@ public final class Backups implements AutoCloseable {
     private final RestorePoints points;
     private final RestoreJob restores;
     private final ScheduleWatcher schedules;
+    private final StateCopier copier;
     private final BackupThreads threads = new BackupThreads();
     private final Semaphore itemRestores = new Semaphore(1, true);
     private long clockUpdatedNanos;
     private volatile Optional<Schedule> schedule = Optional.empty();
     private volatile OpenArchives open = OpenArchives.NONE;
     private final OptedOutTables optedOut = new OptedOutTables();
+    private volatile Supplier<ClusterConfig> config = ClusterConfig::getDefaultInstance;
     private volatile List<RecoveryGap> gaps = List.of();
     private volatile Supplier<List<HealthProblem>> problems = List::of;
 
@@ -127,6 +128,11 @@ public final class Backups implements AutoCloseable {
         this.points = new RestorePoints(context);
         this.restores = new RestoreJob(context, managed, points);
         this.schedules = new ScheduleWatcher(context, () -> schedule, this::userTables);
+        this.copier =
+                new StateCopier(
+                        context,
+                        archived ->
+                                managed.markState(archived, Deadline.after(10, TimeUnit.SECONDS)));
     }
 
     /// @param wanted empty if the schedule is off
@@ -175,18 +181,7 @@ public final class Backups implements AutoCloseable {
     /// Keeps a copy of the cluster's users and settings in the default archive, if that is
     /// encrypted.
     public void archiveConfig(Supplier<ClusterConfig> source) {
-        AtomicReference<List<?>> copied = new AtomicReference<>(List.of());
-        threads.repeat(
-                "archive the users and settings",
-                Duration.ofSeconds(1),
-                () -> {
-                    ClusterConfig config = source.get();
-                    OpenArchives now = open;
-                    if (!now.archives().isEmpty() && !List.of(now, config).equals(copied.get())) {
-                        ConfigCopies.write(now.rereadDefault(), config);
-                        copied.set(List.of(now, config));
-                    }
-                });
+        config = source;
     }
 
     /// The number of jobs for so many bytes. More than the cluster can run at once would gain
@@ -240,7 +235,10 @@ public final class Backups implements AutoCloseable {
                 "resume stranded jobs",
                 BackupWatcher.STRANDED_PAUSE,
                 () -> watcher.resumeStrandedJobs(clusterTimeMs()));
-        threads.repeat("archive the partition map", Duration.ofSeconds(1), watcher::copyMap);
+        threads.repeat(
+                "archive the partition map, users and settings",
+                Duration.ofSeconds(1),
+                () -> copier.copy(core.map(), config.get(), () -> open.rereadDefault()));
         startChecks(new MarkWriter(router, core, context));
     }
 
@@ -285,9 +283,9 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /// Why tables are not being archived, as of a few seconds ago.
+    /// Why tables are not being archived, and what has gone back, as of a few seconds ago.
     public List<HealthProblem> problems() {
-        return problems.get();
+        return Stream.concat(problems.get().stream(), copier.problem().stream()).toList();
     }
 
     /// The age of the newest restorable state and the schedule's warnings, as of a few seconds ago.
@@ -485,6 +483,9 @@ public final class Backups implements AutoCloseable {
                                         state.hasIdle() && job.error().isEmpty()
                                                 ? shared.map(Job::error).orElse("")
                                                 : job.error());
+                        if (state.getStatus().hasHistoryFromMs()) {
+                            status.setHistoryFromMs(state.getStatus().getHistoryFromMs());
+                        }
                         if (state.hasScan()) {
                             status.setScan(state.getScan().getProgress());
                         }

@@ -11,6 +11,7 @@ import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
 import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.internal.v1.IdleRecoveryState;
@@ -99,7 +100,13 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
         }
         // If the spans that this job wrote are gone from the archive, the tables' own objects may
         // be gone too. Their jobs are then woken, which notice and replace what is missing.
-        boolean isIntact = !known.isEmpty() || state.getSpans().getTablesCount() == 0;
+        // So are they if the archive is ahead of this job. The job table may then have gone back,
+        // to
+        // a time at which a table was idle that has been written and archived since.
+        boolean hasMarkers = context.jobs().supports(Level.REVERTED_DISKS);
+        boolean isIntact =
+                (!known.isEmpty() || state.getSpans().getTablesCount() == 0)
+                        && (!hasMarkers || known.nextSequence() <= state.getSequence());
         if (!isIntact) {
             wakeOthers(tables, Set.of(), lease);
         }
@@ -108,9 +115,16 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
                 extend(tables, known, next, isIntact && context.jobs().allowsIdleTables());
         IdleSpanList spans = next.toWire();
         try {
-            if (!spans.equals(state.getSpans())) {
+            // A table is woken only after the archive has advanced, so that the check above works.
+            if (!isIntact
+                    || !spans.equals(state.getSpans())
+                    || tables.stream().anyMatch(RecoveryJobState::hasIdle)) {
                 known.replaceWith(next, store, state.getWriter(), context.random());
-                lease.checkpoint(state.toBuilder().setSpans(spans).build());
+                lease.checkpoint(
+                        state.toBuilder()
+                                .setSpans(spans)
+                                .setSequence(known.nextSequence() + 1)
+                                .build());
             }
         } finally {
             if (isIntact) {
@@ -166,12 +180,16 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
             span.ifPresent(each -> next.add(id, each.from(), each.to()));
             if (mayCut && live.isPresent() && covers(table, live.get())) {
                 KeyspaceId keyspace = new KeyspaceId(live.get().definition().getKeyspace());
-                positions.put(keyspace, known.reach(id, table.getIdle().getAfter()));
+                positions.put(keyspace, table.getIdle().getAfter());
                 idle.put(keyspace, table);
             }
         }
         Map<KeyspaceId, Long> cuts =
-                context.storage().cutIdle(positions, Deadline.after(CUT_SECONDS, TimeUnit.SECONDS));
+                context.storage()
+                        .cutIdle(
+                                positions,
+                                context.jobs().supports(Level.REVERTED_DISKS),
+                                Deadline.after(CUT_SECONDS, TimeUnit.SECONDS));
         Set<String> unchanged = new HashSet<>();
         idle.forEach((keyspace, table) -> {
             Long closed = cuts.get(keyspace);

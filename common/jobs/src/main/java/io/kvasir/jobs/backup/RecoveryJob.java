@@ -106,6 +106,20 @@ public final class RecoveryJob implements JobHandler {
                 .setArchive(table.archive());
     }
 
+    static RecoveryStatus.Builder withHistory(
+            RecoveryStatus.Builder status, RecoveryManifest segment) {
+        return segment.getHistoryFrom() == 0
+                ? status
+                : status.setHistoryFromMs(Versions.millis(segment.getHistoryFrom()));
+    }
+
+    /// Whether a table has gone back, and only the history that it abandoned is restorable yet.
+    static boolean awaitsBase(RecoveryStatus table) {
+        return table.hasHistoryFromMs()
+                && table.getWindowsList().stream()
+                        .allMatch(window -> window.getToMs() < table.getHistoryFromMs());
+    }
+
     /// Returns the newest restorable windows, cut off at the start of the recovery period.
     static List<RecoveryWindow> windows(Timeline timeline, int days, long nowMs) {
         return recent(
@@ -180,8 +194,12 @@ public final class RecoveryJob implements JobHandler {
             lease.checkpoint(state.build());
             return untilCollection(state);
         }
+        if (!live.get().isDeleting()) {
+            // A deleted table returns if the cluster goes back.
+            state.getStatusBuilder().clearDeleted();
+        }
         JobResult next =
-                known.getDeleted()
+                state.getStatus().getDeleted()
                         ? JobResult.again(context.interval())
                         : archive(
                                 new LogArchiver(
@@ -231,7 +249,7 @@ public final class RecoveryJob implements JobHandler {
                 return next.get();
             }
         }
-        Timeline before = log.archive().timeline();
+        TableArchive.Head before = log.archive().head();
         CaptureJobs.Step<LogCopy> copy = continueSegment(log, before, state, lease);
         if (!copy.isComplete()) {
             return copy.waiting().get();
@@ -240,47 +258,50 @@ public final class RecoveryJob implements JobHandler {
         if (!segment.getCopy().getFilesList().isEmpty()) {
             lease.checkpoint(state.build());
         }
-        log.commit(segment);
+        if (!log.commit(segment)) {
+            lease.checkpoint(state.clearSegment().build());
+            return JobResult.again(Duration.ZERO);
+        }
         state.clearSegment()
                 .setArchivedAtMs(context.nowMs())
                 .setLogBytesPerMs(CaptureJobs.bytesPerMs(copy.state()))
                 .setLogBytes(
                         state.getLogBytes() + DataWriter.storedBytes(copy.state().getFilesList()));
         review(log, segment, state);
-        LiveTable table = log.capture().table();
-        if (copy.state().getBytes() == 0
-                && !state.hasScan()
-                && table.isServing()
-                && context.jobs().allowsIdleTables()) {
-            IdleRecoveryJob.start(context, table.archive());
-            state.getIdleBuilder()
-                    .setAfter(copy.state().getTo())
-                    .setDefinition(
-                            IdleRecoveryJob.fingerprint(
-                                    segment.getManifest().getTable(),
-                                    segment.getManifest().getDays()));
-        }
+        idleIfUnchanged(log.capture().table(), segment, state);
         lease.checkpoint(state.build());
         captures.logs().delete(lease);
         if (!state.hasScan()) {
             captures.scans().delete(lease);
         }
-        log.archive().deleteSuperseded(before);
+        log.archive().deleteSuperseded(before.timeline());
         if (state.hasIdle()) {
             return untilCollection(state);
         }
         return state.hasScan() ? next.get() : JobResult.again(context.interval());
     }
 
+    private void idleIfUnchanged(
+            LiveTable table, PendingSegment segment, RecoveryJobState.Builder state) {
+        if (segment.getCopy().getBytes() == 0
+                && !state.hasScan()
+                && table.isServing()
+                && context.jobs().allowsIdleTables()) {
+            IdleRecoveryJob.start(context, table.archive());
+            state.getIdleBuilder()
+                    .setAfter(segment.getCopy().getTo())
+                    .setDefinition(
+                            IdleRecoveryJob.fingerprint(
+                                    segment.getManifest().getTable(),
+                                    segment.getManifest().getDays()));
+        }
+    }
+
     private CaptureJobs.Step<LogCopy> continueSegment(
-            LogArchiver log, Timeline timeline, RecoveryJobState.Builder state, Lease lease) {
+            LogArchiver log, TableArchive.Head head, RecoveryJobState.Builder state, Lease lease) {
         // A restore may have archived the pending changes itself.
-        if (state.getSegment().getCopy().getTo() <= timeline.end()) {
-            state.setSegment(
-                    log.begin(
-                            timeline,
-                            timeline.newestBase().map(Span::to).orElse(0L),
-                            state.getLogBytesPerMs()));
+        if (state.getSegment().getCopy().getTo() <= head.timeline().end()) {
+            state.setSegment(log.begin(head, 0, state.getLogBytesPerMs()));
         }
         try {
             return captures.copy(
@@ -321,7 +342,7 @@ public final class RecoveryJob implements JobHandler {
                     .setStartedAtMs(context.nowMs());
         }
         state.setStatus(
-                settings(table)
+                withHistory(settings(table), segment.getManifest())
                         .addAllWindows(windows(timeline, table.days(), context.nowMs()))
                         .setDeleted(isFinal && timeline.baseFor(timeline.end()).isPresent()));
     }
@@ -344,11 +365,18 @@ public final class RecoveryJob implements JobHandler {
         }
         LiveTable table = log.capture().table();
         List<ArchiveFile> files = state.getScan().getFilesList();
+        TableArchive.Head head = log.archive().head();
+        TableCapture.Moment end = log.capture().markPresent(0, head);
+        if (!TableCapture.lacking(end.cuts(), head).isEmpty()) {
+            // The scan may have seen two histories. The next segment starts another.
+            lease.checkpoint(state.clearScan().build());
+            return () -> JobResult.again(Duration.ZERO);
+        }
         log.archive()
                 .commit(
-                        new Span(
-                                Span.Kind.BASE, state.getScan().getFrom(), log.capture().present()),
+                        new Span(Span.Kind.BASE, state.getScan().getFrom(), end.version()),
                         RecoveryManifest.newBuilder()
+                                .setMarker(end.marker())
                                 .setTable(table.definition())
                                 .setDays(table.days())
                                 .addAllFiles(files)

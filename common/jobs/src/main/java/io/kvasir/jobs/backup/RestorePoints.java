@@ -231,6 +231,9 @@ public final class RestorePoints {
     }
 
     private Optional<RestorePoint> within(RecoveryStatus status, RestoreSource source) {
+        if (!source.hasTimeMs() && RecoveryJob.awaitsBase(status)) {
+            return Optional.empty();
+        }
         for (RecoveryWindow window : status.getWindowsList().reversed()) {
             long timeMs = source.hasTimeMs() ? source.getTimeMs() : window.getToMs();
             // Some AWS SDKs drop the fraction of the earliest restorable time.
@@ -275,6 +278,9 @@ public final class RestorePoints {
                                             + Instant.ofEpochMilli(window.getFromMs())
                                             + " to "
                                             + Instant.ofEpochMilli(window.getToMs())));
+            if (RecoveryJob.awaitsBase(status)) {
+                facts.add("it went back to an earlier state, and its new scan is not complete");
+            }
             TableArchive archive = context.tableArchive(status.getArchive(), status.getTableId());
             archive.withTimeline(archive::lostManifests)
                     .forEach(name -> facts.add("archive object " + name + " is missing"));
@@ -361,7 +367,7 @@ public final class RestorePoints {
                             Optional<LiveTable> live = context.archiving(table, archive.id(), name);
                             int days = live.map(LiveTable::days).orElse(newest.getDays());
                             RecoveryStatus status =
-                                    RecoveryStatus.newBuilder()
+                                    RecoveryJob.withHistory(RecoveryStatus.newBuilder(), newest)
                                             .setTable(table)
                                             .setTableId(archive.id())
                                             .setArchive(name)

@@ -1,8 +1,10 @@
 package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
+import io.kvasir.archive.format.TableArchive;
 import io.kvasir.jobs.Lease;
 import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.CaptureTarget;
 import io.kvasir.proto.internal.v1.LogCopy;
 import io.kvasir.routing.bulk.Cut;
@@ -16,7 +18,8 @@ record TableCapture(BackupContext context, LiveTable table, Supplier<Deadline> d
     /// A version at or below which nothing can commit any more.
     ///
     /// @param isFinal whether the table is deleted, and has no later write
-    record Moment(long version, List<Cut> cuts, boolean isFinal) {
+    /// @param marker the version if the partitions have stored it as a marker, or else 0
+    record Moment(long version, List<Cut> cuts, boolean isFinal, long marker) {
         /// The log has all changes after this version.
         long since() {
             return cuts.stream().mapToLong(Cut::since).max().orElseThrow();
@@ -36,7 +39,31 @@ record TableCapture(BackupContext context, LiveTable table, Supplier<Deadline> d
     Moment closePresent(long versionMin) {
         List<Cut> first = cut(0);
         long version = Math.max(versionMin, highest(first));
-        return new Moment(version, cut(version), first.stream().allMatch(Cut::frozen));
+        return new Moment(version, cut(version), first.stream().allMatch(Cut::frozen), 0);
+    }
+
+    /// Like [#closePresent], for a version that continues an archive. It becomes a marker, if the
+    /// cluster has the level for that.
+    Moment markPresent(long versionMin, TableArchive.Head head) {
+        if (!context.jobs().supports(Level.REVERTED_DISKS)) {
+            return closePresent(versionMin);
+        }
+        List<Cut> first = cut(0);
+        long version = Math.max(versionMin, highest(first));
+        // Confirming one marker would vouch for the other, and in partitions that lack it.
+        long confirmed =
+                lacking(first, head).isEmpty() ? Math.max(head.logMarker(), head.baseMarker()) : 0;
+        List<Cut> cuts = context.storage().mark(table.range(), version, confirmed, deadlines.get());
+        return new Moment(version, cuts, first.stream().allMatch(Cut::frozen), version);
+    }
+
+    /// Returns the cuts of the partitions that do not know a marker at the archive's end.
+    static List<Cut> lacking(List<Cut> cuts, TableArchive.Head head) {
+        return cuts.stream()
+                .filter(cut ->
+                        !cut.markers().knows(head.logMarker())
+                                || !cut.markers().knows(head.baseMarker()))
+                .toList();
     }
 
     List<Cut> cut(long closedMin) {

@@ -276,7 +276,7 @@ public final class LocalPeer implements Peer {
         Map<KeyspaceId, Long> idleTo =
                 new HashMap<>(
                         request.getCut()
-                                ? region.storage().cutIdle(positions, deadline)
+                                ? region.storage().cutIdle(positions, false, deadline)
                                 : positions);
         if (!request.getCut() && tables.stream().allMatch(Optional::isPresent)) {
             idleTo.keySet()

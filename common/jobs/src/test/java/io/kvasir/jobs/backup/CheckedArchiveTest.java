@@ -99,7 +99,7 @@ class CheckedArchiveTest {
     @Test
     void bothRemediesHelpAfterAReturnToAnEarlierKey() throws IOException {
         router(OLD);
-        MapCopies.write(router(NEW, OLD).store(), MAP);
+        MapCopies.write(router(NEW, OLD).store(), 0, MAP);
         String directory = new ArchiveMarks(store(OLD), CLUSTER).directory();
         assertThat(router(OLD).view().getMismatch()).contains(directory);
 
@@ -108,7 +108,7 @@ class CheckedArchiveTest {
         for (var entry : objects.list(directory)) {
             objects.delete(entry.key());
         }
-        MapCopies.write(router(OLD).store(), MAP);
+        MapCopies.write(router(OLD).store(), 0, MAP);
         assertThat(MapCopies.newest(store(OLD), CLUSTER)).contains(MAP);
     }
 
@@ -118,7 +118,7 @@ class CheckedArchiveTest {
         CheckedArchive wrong =
                 new CheckedArchive("main", store(NEW), Optional.empty(), false, () -> CLUSTER);
 
-        assertThatThrownBy(() -> MapCopies.write(wrong.store(), MAP))
+        assertThatThrownBy(() -> MapCopies.write(wrong.store(), 0, MAP))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining(store(OLD).keyIds().getFirst());
         assertThat(MapCopies.newest(store(OLD), CLUSTER)).isEmpty();
@@ -126,7 +126,7 @@ class CheckedArchiveTest {
 
     @Test
     void takesTheKeyOfAReleasedArchiveFromItsMap() {
-        MapCopies.write(store(OLD), MAP);
+        MapCopies.write(store(OLD), 0, MAP);
 
         assertThat(router(NEW).allowsJobs()).isFalse();
         assertThat(router(OLD).allowsJobs()).isTrue();
@@ -161,7 +161,7 @@ class CheckedArchiveTest {
                     }
                 };
 
-        MapCopies.write(router(OLD).store(), MAP);
+        MapCopies.write(router(OLD).store(), 0, MAP);
 
         assertThat(MapCopies.newest(store(OLD), CLUSTER)).contains(MAP);
     }

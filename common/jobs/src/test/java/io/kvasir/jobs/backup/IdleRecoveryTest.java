@@ -21,9 +21,9 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogRecord;
@@ -34,7 +34,6 @@ import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableState;
-import io.kvasir.routing.Caller;
 import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
@@ -70,7 +69,7 @@ class IdleRecoveryTest {
     private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> now, () -> level);
     private final BackupContext context =
             new BackupContext(
-                    new MapTables(),
+                    new MapTables(() -> map),
                     logs,
                     jobs,
                     new TreeMap<>(Map.of("main", new BackupStore(objects, ArchiveKeys.NONE))),
@@ -275,6 +274,7 @@ class IdleRecoveryTest {
     private final class Logs implements BulkStorage {
         private final KeyspaceId first = new KeyspaceId(1);
         private final Bytes key = GlobalKey.of(first, Bytes.utf8("a"), Bytes.EMPTY);
+        private final Map<KeyspaceId, Markers> markers = new HashMap<>();
         private long written;
         long since;
         int calls;
@@ -289,14 +289,36 @@ class IdleRecoveryTest {
                 KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline) {
             calls++;
             long version = Math.max(closedMin, Versions.startOf(context.nowMs()));
-            return List.of(new Cut(range, version, version, since, false));
+            return List.of(
+                    new Cut(
+                            range,
+                            version,
+                            version,
+                            since,
+                            false,
+                            markers(GlobalKey.keyspaceOf(range.start()))));
         }
 
         @Override
-        public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+        public List<Cut> mark(KeyRange range, long version, long confirmed, Deadline deadline) {
+            List<Cut> cuts = cut(range, version, 0, deadline);
+            KeyspaceId table = GlobalKey.keyspaceOf(range.start());
+            markers.put(table, markers(table).confirming(confirmed).with(version));
+            return cuts;
+        }
+
+        private Markers markers(KeyspaceId table) {
+            return markers.getOrDefault(table, Markers.NONE);
+        }
+
+        @Override
+        public Map<KeyspaceId, Long> cutIdle(
+                Map<KeyspaceId, Long> positions, boolean areMarkers, Deadline deadline) {
             calls++;
             Map<KeyspaceId, Long> idle = new HashMap<>(positions);
             idle.computeIfPresent(first, (_, position) -> position < written ? null : position);
+            idle.entrySet()
+                    .removeIf(each -> areMarkers && !markers(each.getKey()).knows(each.getValue()));
             idle.replaceAll((_, _) -> Versions.startOf(context.nowMs()));
             return idle;
         }
@@ -334,33 +356,6 @@ class IdleRecoveryTest {
         @Override
         public List<LoadOutcome> replicate(
                 long generation, List<ItemRecord> records, Deadline deadline) {
-            throw new AssertionError();
-        }
-    }
-
-    private final class MapTables implements SourceTables {
-        @Override
-        public Optional<LiveTable> find(String name) {
-            return map.table(new TableName(name)).map(ClusterTables::live);
-        }
-
-        @Override
-        public Optional<LiveTable> describe(String name, Caller caller) {
-            return find(name);
-        }
-
-        @Override
-        public LiveTable hold(Table table, String backupId, Caller caller) {
-            throw new AssertionError();
-        }
-
-        @Override
-        public void releaseHold(Table table, String backupId, Caller caller) {
-            throw new AssertionError();
-        }
-
-        @Override
-        public void releaseDeleted(Table table, Caller caller) {
             throw new AssertionError();
         }
     }

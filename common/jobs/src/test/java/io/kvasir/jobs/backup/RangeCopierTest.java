@@ -79,7 +79,13 @@ class RangeCopierTest {
         private int reads;
 
         @Override
-        public Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline) {
+        public List<Cut> mark(KeyRange range, long version, long confirmed, Deadline deadline) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public Map<KeyspaceId, Long> cutIdle(
+                Map<KeyspaceId, Long> positions, boolean areMarkers, Deadline deadline) {
             throw new AssertionError();
         }
 

@@ -23,6 +23,7 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.HealthProblem;
@@ -360,7 +361,15 @@ final class ScheduledCluster {
         return (_, method, arguments) -> {
             long version = Versions.endOf(nowMs + jumpMs);
             return switch (method.getName()) {
-                case "cut" -> List.of(new Cut((KeyRange) arguments[0], version, version, 0, false));
+                case "cut", "mark" ->
+                        List.of(
+                                new Cut(
+                                        (KeyRange) arguments[0],
+                                        version,
+                                        version,
+                                        0,
+                                        false,
+                                        new Markers(Long.MAX_VALUE, List.of())));
                 case "readLog" ->
                         new LogPage(((LogRead) arguments[0]).range(), List.of(), version, false);
                 case "scan" -> {

@@ -3,6 +3,7 @@ package io.kvasir.routing.bulk;
 import io.grpc.Deadline;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import java.time.Duration;
@@ -26,13 +27,22 @@ public interface BulkStorage {
     /// @return cuts that tile the range, in key order
     List<Cut> cut(KeyRange range, long closedMin, long rulesVersionMin, Deadline deadline);
 
+    /// Like [#cut], and stores the closed version in each partition as a [marker][Markers] of the
+    /// table. Needs cluster level 12.
+    ///
+    /// @param confirmed an archived marker that all partitions know; 0 for none
+    List<Cut> mark(KeyRange range, long version, long confirmed, Deadline deadline);
+
     /// Cuts the logs of many tables with one entry in each partition. Never fails.
     ///
     /// @param positions a log position for each table
+    /// @param areMarkers whether to leave out a table if a partition does not know its position as
+    ///   a marker
     /// @return the tables without a change after their positions, each with the version up to which
     ///   none can commit any more. Tables that are locked, trimmed, not writable or unavailable are
     ///   left out.
-    Map<KeyspaceId, Long> cutIdle(Map<KeyspaceId, Long> positions, Deadline deadline);
+    Map<KeyspaceId, Long> cutIdle(
+            Map<KeyspaceId, Long> positions, boolean areMarkers, Deadline deadline);
 
     /// Waits for a change after any of the positions, with one request to each partition. Never
     /// fails.

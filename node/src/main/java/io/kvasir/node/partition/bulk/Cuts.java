@@ -3,14 +3,18 @@ package io.kvasir.node.partition.bulk;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.Markers;
+import io.kvasir.proto.internal.v1.CutRequest;
 import io.kvasir.proto.internal.v1.CutResponse;
 import io.kvasir.proto.internal.v1.LogRule;
 import io.kvasir.proto.internal.v1.WriteMode;
@@ -51,9 +55,27 @@ public final class Cuts {
                 .setPresent(state.hybridTime())
                 .setSince(log.getSince())
                 .setOldImages(log.getOldImages())
+                .setMarkers(log.getMarkers())
                 .setFrozen(
                         rules.writeMode() == WriteMode.WRITE_MODE_FROZEN
                                 && oldestLock[0] == Long.MAX_VALUE)
                 .build();
+    }
+
+    /// Returns the mutations of a cut's entry. A marker is stored only once its version is closed,
+    /// because until then the partition could go back to before a transaction that commits below
+    /// it.
+    public static List<Mutation> entry(
+            PartitionState state, KeyspaceId table, CutRequest request, CutResponse cut) {
+        if (!request.getMark() || cut.getClosed() < request.getVersionMin()) {
+            return ENTRY;
+        }
+        TableRules rules = state.tables().rules(table).orElseThrow();
+        Markers markers =
+                rules.bulk()
+                        .markers()
+                        .confirming(request.getConfirmed())
+                        .with(request.getVersionMin());
+        return List.of(rules.with(rules.bulk().with(markers)).mutation(table));
     }
 }

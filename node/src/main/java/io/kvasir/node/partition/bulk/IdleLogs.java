@@ -11,6 +11,8 @@ import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.internal.v1.WriteMode;
+import java.util.List;
+import java.util.Map;
 
 /// The checks that a table's change log ends at a position. They seek, and decode no record.
 public final class IdleLogs {
@@ -38,6 +40,16 @@ public final class IdleLogs {
         return !state.isDropped(table)
                 && LogPages.covers(state, table, position)
                 && state.tables().bulk(table).writeMode() == WriteMode.WRITE_MODE_OPEN;
+    }
+
+    /// Returns the keyspaces of the tables whose markers the partition does not know.
+    public static List<Integer> lackingMarkers(
+            PartitionState state, Map<KeyspaceId, Long> markers) {
+        return markers.entrySet().stream()
+                .filter(each ->
+                        !state.tables().bulk(each.getKey()).markers().knows(each.getValue()))
+                .map(each -> each.getKey().value())
+                .toList();
     }
 
     private static boolean hasAny(StoreReader store, KeyRange keys) {

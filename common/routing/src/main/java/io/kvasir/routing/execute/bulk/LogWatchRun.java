@@ -47,10 +47,16 @@ public final class LogWatchRun {
 
     /// See `BulkStorage.cutIdle`.
     public static CompletableFuture<Map<KeyspaceId, Long>> cut(
-            Execution execution, Map<KeyspaceId, Long> positions, Deadline deadline) {
+            Execution execution,
+            Map<KeyspaceId, Long> positions,
+            boolean areMarkers,
+            Deadline deadline) {
         var run =
                 new LogWatchRun(
-                        execution, positions, WatchLogsRequest.newBuilder().setCut(true), deadline);
+                        execution,
+                        positions,
+                        WatchLogsRequest.newBuilder().setCut(true).setMarkers(areMarkers),
+                        deadline);
         return run.sendAll()
                 .thenApply(unused -> {
                     run.closed.keySet().removeAll(run.changed);

@@ -1,0 +1,166 @@
+package io.kvasir.jobs.backup;
+
+import io.grpc.Deadline;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.format.HistoryMarks;
+import io.kvasir.archive.format.MapCopies;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.MarkStateRequest;
+import io.kvasir.proto.internal.v1.MarkStateResponse;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.Table;
+import io.kvasir.routing.Caller;
+import io.kvasir.routing.map.ClusterMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// A router's loop that copies the control plane's state to the default archive: the partition map,
+/// and the users and settings (decision 62). One thread runs it.
+///
+/// A round runs when something has changed, and at least once in an interval:
+///
+/// 1. It takes the router's map and configuration.
+/// 2. It lists the archive's markers, and has the control plane check them. The response names the
+///    history, which is a new one if the control plane has gone back, and a marker for its state.
+/// 3. It stores that marker, and then the copies, under the number of the history.
+///
+/// Invariant: each copy in the archive is covered by a marker that was committed after it was
+/// taken. A router that is merely behind therefore stores an old copy, and begins no history.
+///
+/// The tables of an abandoned history have lost their recovery jobs. They get new ones, which let
+/// them expire like deleted tables.
+final class StateCopier {
+    /// The longest recovery period.
+    private static final long ABANDONED_MS = Duration.ofDays(35).toMillis();
+
+    private static final int CALL_SECONDS = 10;
+
+    private final BackupContext context;
+    private final Function<MarkStateRequest, MarkStateResponse> controlPlane;
+    private List<?> compared = List.of();
+    private List<?> copiedMap = List.of();
+    private List<?> copiedConfig = List.of();
+    private long adoptedHistory;
+    private long archivedHistory;
+    private volatile Optional<HealthProblem> problem = Optional.empty();
+
+    StateCopier(BackupContext context, Function<MarkStateRequest, MarkStateResponse> controlPlane) {
+        this.context = context;
+        this.controlPlane = controlPlane;
+    }
+
+    /// @param config empty if the cluster holds none
+    /// @param configStore the default archive, with the key that may encrypt secrets
+    void copy(ClusterMap map, ClusterConfig config, Supplier<BackupStore> configStore) {
+        Map<String, BackupStore> stores = context.stores();
+        if (stores.isEmpty() || !map.isComplete() || map.cluster() == 0) {
+            return;
+        }
+        List<?> inputs =
+                List.of(stores, map, config, context.nowMs() / context.interval().toMillis());
+        if (inputs.equals(compared)) {
+            return;
+        }
+        BackupStore store = context.store("");
+        MarkStateResponse state = mark(store, map.cluster());
+        long history = state.getHistory();
+        boolean isMarked = state.getMarker() != 0;
+        List<?> mapContent = List.of(stores, history, map.version(), List.copyOf(map.tables()));
+        List<?> configContent = List.of(stores, history, config);
+        try {
+            if (!mapContent.equals(copiedMap)
+                    && (!isMarked || map.version() <= state.getMapVersion())) {
+                MapCopies.write(store, history, map.toUpdate());
+                copiedMap = mapContent;
+            }
+            if (!configContent.equals(copiedConfig) && (!isMarked || isCovered(config, state))) {
+                if (config.getCluster() != 0) {
+                    ConfigCopies.write(configStore.get(), history, config);
+                }
+                copiedConfig = configContent;
+            }
+            if (mapContent.equals(copiedMap) && configContent.equals(copiedConfig)) {
+                archivedHistory = history;
+            }
+        } finally {
+            problem =
+                    Reverts.ofControlPlane(
+                            state.getBeganAtMs(), archivedHistory == history, context.nowMs());
+        }
+        if (history > 0 && archivedHistory == history) {
+            expireAbandoned(store, map, state);
+        }
+        compared = inputs;
+    }
+
+    Optional<HealthProblem> problem() {
+        return problem;
+    }
+
+    private MarkStateResponse mark(BackupStore store, long cluster) {
+        HistoryMarks marks = new HistoryMarks(store, cluster);
+        MarkStateResponse state =
+                controlPlane.apply(
+                        MarkStateRequest.newBuilder()
+                                .setHistory(marks.history())
+                                .addAllMarkers(marks.markers())
+                                .build());
+        if (state.getMarker() != 0) {
+            marks.replaceWith(state.getHistory(), state.getMarker());
+        }
+        return state;
+    }
+
+    private static boolean isCovered(ClusterConfig config, MarkStateResponse state) {
+        return config.getUsers().getVersion() <= state.getUsersVersion()
+                && config.getSettings().getVersion() <= state.getSettingsVersion();
+    }
+
+    private void expireAbandoned(BackupStore store, ClusterMap map, MarkStateResponse state) {
+        long history = state.getHistory();
+        if (adoptedHistory != history) {
+            MapCopies.abandoned(store, map.cluster(), history).stream()
+                    .flatMap(abandoned -> abandoned.getTablesList().stream())
+                    .filter(table -> isLost(table, map))
+                    .forEach(table ->
+                            context.archives("").forEach(archive -> adopt(table, archive)));
+            adoptedHistory = history;
+        }
+        if (state.getBeganAtMs() > 0
+                && context.tables().clockSkewMs().isPresent()
+                && context.nowMs() - state.getBeganAtMs() > ABANDONED_MS) {
+            MapCopies.deleteAbandoned(store, map.cluster(), history);
+            ConfigCopies.deleteAbandoned(store, map.cluster(), history);
+        }
+    }
+
+    /// The router's map may be behind, so the control plane has the last word.
+    private boolean isLost(Table table, ClusterMap map) {
+        Caller caller = Caller.anonymous("Backups", Deadline.after(CALL_SECONDS, TimeUnit.SECONDS));
+        return map.table(new TableName(table.getName()))
+                        .filter(own -> own.id().equals(table.getId()))
+                        .isEmpty()
+                && context.tables()
+                        .describe(table.getName(), caller)
+                        .filter(own -> own.id().equals(table.getId()))
+                        .isEmpty();
+    }
+
+    private void adopt(Table table, String archiveName) {
+        TableArchive archive = context.tableArchive(archiveName, table.getId());
+        archive.commitDeletion()
+                .ifPresent(last ->
+                        RecoveryJob.wake(
+                                context.jobs(),
+                                new LiveTable(
+                                        table, 0, last.getDays(), archiveName, List.of(), "", 0)));
+    }
+}

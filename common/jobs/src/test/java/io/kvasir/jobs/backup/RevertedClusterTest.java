@@ -1,0 +1,372 @@
+package io.kvasir.jobs.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveVerifier;
+import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.format.HistoryMarks;
+import io.kvasir.archive.format.KeySelection;
+import io.kvasir.archive.format.MapCopies;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.jobs.Job;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.Lease;
+import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.Markers;
+import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.MarkStateResponse;
+import io.kvasir.proto.internal.v1.PendingSegment;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.RecoveryStatus;
+import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.Table;
+import io.kvasir.proto.v1.TableState;
+import io.kvasir.routing.map.ClusterMap;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The archive of a cluster whose partitions, jobs or control plane go back, in virtual time.
+class RevertedClusterTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final String TABLE = "Orders";
+    private static final long CLUSTER = 7;
+
+    private Instant now = Instant.ofEpochSecond(1_000_000);
+    private Level level = Level.OF_BUILD;
+    private ClusterMap map = map(10, TABLE);
+    private final RevertiblePartitions partitions =
+            new RevertiblePartitions(2, () -> now.toEpochMilli());
+    private final MemoryObjectStore objects = new MemoryObjectStore();
+    private final BackupStore store =
+            new BackupStore(objects, ArchiveKeys.of(List.of(ByteString.copyFrom(new byte[32]))));
+    private final MemoryJobStore jobStore = new MemoryJobStore();
+    private final Jobs jobs = new Jobs(jobStore, () -> now, () -> level);
+    private final BackupContext context =
+            new BackupContext(
+                    new MapTables(() -> map),
+                    partitions,
+                    jobs,
+                    new TreeMap<>(Map.of("main", store)),
+                    new Random(1),
+                    INTERVAL,
+                    _ -> 1);
+    private final RestorePoints points = new RestorePoints(context);
+    private final TableArchive archive = new TableArchive(store, TABLE);
+
+    private record Snapshot(List<RevertiblePartitions.State> partitions, List<Job> jobs) {}
+
+    @BeforeEach
+    void archiveAnIdleTable() {
+        partitions.put(0, "old");
+        new BackupWatcher(context, () -> map).wakeJobs();
+        rounds(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aRevertBeginsAHistoryAndKeepsTheAbandonedOne(
+            boolean withJobs, boolean isWrittenAfterwards) {
+        Snapshot snapshot = snapshot();
+        partitions.put(1, "lost");
+        rounds(4);
+        long abandonedMs = context.nowMs() - 1;
+        partitions.states.set(1, snapshot.partitions.get(1));
+        if (withJobs) {
+            revert(snapshot);
+        }
+        now = now.plusSeconds(5);
+        if (isWrittenAfterwards) {
+            partitions.put(0, "new");
+        }
+        rounds(2);
+
+        assertThat(latest())
+                .isEqualTo(isWrittenAfterwards ? List.of("new", "old") : List.of("old"));
+        assertThat(items(RestoreSource.newBuilder().setTimeMs(abandonedMs)))
+                .containsExactly("lost", "old");
+        assertThat(status().getWindowsList()).hasSize(2);
+        assertThat(problems()).containsExactly("HEALTHY table-reverted");
+        assertThat(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems()).isEmpty();
+
+        days(9);
+        assertThat(archive.timeline().windows()).hasSize(1);
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void theAbandonedHistoryIsNeverTheLatestState() {
+        Snapshot snapshot = snapshot();
+        partitions.put(1, "lost");
+        rounds(1);
+        revert(snapshot);
+        now = now.plusSeconds(5);
+
+        assertThatThrownBy(this::latest).hasMessageContaining("gap");
+        assertThatThrownBy(this::latest).hasMessageContaining("went back");
+
+        RecoveryJob.wake(jobs, live());
+        run(jobs.get(RecoveryJob.KIND, RecoveryJob.id(live())).orElseThrow());
+        assertThat(problems()).containsExactly("DEGRADED table-reverted");
+    }
+
+    @Test
+    void restartsClockStepsAndAnUpgradeBeginNoHistory() {
+        List<String> written = new ArrayList<>(List.of("old"));
+        Random random = new Random(2);
+        for (int i = 0; i < 200; i++) {
+            level = i % 50 < 10 ? Level.MOVING_MACHINES : Level.OF_BUILD;
+            if (random.nextBoolean()) {
+                written.add("w" + i);
+                partitions.put(random.nextInt(2), written.getLast());
+            }
+            if (random.nextInt(4) == 0) {
+                // A worker dies between its marker and its manifest.
+                var _ = archiver().begin(archive.head(), 0, 0);
+            }
+            now = now.plusSeconds(random.nextInt(-50, 200));
+            rounds(random.nextInt(3));
+        }
+        rounds(10);
+
+        assertThat(latest()).containsExactlyInAnyOrderElementsOf(written);
+        assertThat(status().getWindowsList()).hasSize(1);
+        assertThat(status().hasHistoryFromMs()).isFalse();
+    }
+
+    @Test
+    void aLogThatWasSwitchedOffHasOnlyAGap() {
+        now = now.plusSeconds(5);
+        partitions.put(0, "new");
+        partitions.states.replaceAll(state ->
+                new RevertiblePartitions.State(
+                        state.log(), state.version(), state.version(), Markers.NONE));
+        partitions.states.set(1, partitions.states.getFirst());
+        rounds(2);
+
+        assertThat(status().getWindowsList()).hasSize(2);
+        assertThat(status().hasHistoryFromMs()).isFalse();
+    }
+
+    /// The log was archived before the lost write, so only the base has it.
+    @Test
+    void aBaseDoesNotKeepALostWrite() {
+        RecoveryJob.renewBase(jobs, live());
+        Job job = jobs.get(RecoveryJob.KIND, RecoveryJob.id(live())).orElseThrow();
+        jobs.update(
+                job.kind(), job.id(), _ -> RecoveryJob.state(job).toBuilder().clearIdle().build());
+        run(jobs.get(job.kind(), job.id()).orElseThrow());
+        Snapshot snapshot = snapshot();
+        now = now.plusSeconds(1);
+        partitions.put(1, "lost");
+        // Between the base and the segment that would make it restorable.
+        partitions.afterRead = () -> partitions.afterRead = () -> revertItems(snapshot);
+        rounds(3);
+
+        assertThat(latest()).containsExactly("old");
+        assertThat(status().hasHistoryFromMs()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSegmentThatWasBegunBeforeARevertIsNotStored(boolean isMarkedBefore) {
+        Snapshot snapshot = snapshot();
+        TableArchive.Head listed = archive.head();
+        partitions.put(1, "lost");
+        rounds(1);
+        PendingSegment early = archiver().begin(archive.head(), 0, 0);
+        revertItems(snapshot);
+        now = now.plusSeconds(5);
+
+        assertThat(archiver().commit(isMarkedBefore ? early : archiver().begin(listed, 0, 0)))
+                .isFalse();
+    }
+
+    /// A virtual machine that resumes with its memory also has its old clock.
+    @Test
+    void aWriteWithAVersionInArchivedIdleTimeIsArchived() {
+        Snapshot snapshot = snapshot();
+        Instant then = now;
+        rounds(10);
+        Instant later = now;
+        revert(snapshot);
+        now = then.plusSeconds(1);
+        partitions.put(0, "new");
+        now = later;
+        rounds(2);
+
+        assertThat(latest()).containsExactly("new", "old");
+    }
+
+    @Test
+    void copiesOfANewHistoryOutrankHigherVersionsAndLostTablesExpire() {
+        MarkStateResponse.Builder state =
+                MarkStateResponse.newBuilder().setMarker(5).setMapVersion(50).setUsersVersion(40);
+        List<List<Long>> presented = new ArrayList<>();
+        StateCopier copier =
+                new StateCopier(
+                        context,
+                        archived -> {
+                            presented.add(archived.getMarkersList());
+                            return state.build();
+                        });
+        ClusterMap abandoned = map(50, TABLE);
+        copier.copy(abandoned, users(40), () -> store);
+
+        jobStore.running().forEach(jobStore::delete);
+        map = map(20, "Invoices");
+        state.setHistory(1)
+                .setBeganAtMs(context.nowMs())
+                .setMarker(3)
+                .setMapVersion(20)
+                .setUsersVersion(15);
+        now = now.plus(INTERVAL);
+        copier.copy(abandoned, users(40), () -> store);
+        assertThat(copier.problem().map(RevertedClusterTest::summary))
+                .contains("DEGRADED control-plane-reverted");
+        copier.copy(map, users(15), () -> store);
+
+        assertThat(presented).containsExactly(List.of(), List.of(5L), List.of(3L));
+        assertThat(new HistoryMarks(store, CLUSTER).history()).isOne();
+        assertThat(MapCopies.newestAuthentic(store, CLUSTER)).contains(map.toUpdate());
+        assertThat(ConfigCopies.newest(store, CLUSTER)).contains(users(15));
+        assertThat(copier.problem().map(RevertedClusterTest::summary))
+                .contains("HEALTHY control-plane-reverted");
+        assertThat(status().getDeleted()).isTrue();
+        assertThat(latest()).containsExactly("old");
+
+        days(36);
+        copier.copy(map, users(15), () -> store);
+        assertThat(objects.list("recovery/" + TABLE + "/")).isEmpty();
+        assertThat(MapCopies.abandoned(store, CLUSTER, 1)).isEmpty();
+        assertThat(ConfigCopies.newest(store, CLUSTER)).contains(users(15));
+        assertThat(copier.problem()).isEmpty();
+    }
+
+    private static ClusterConfig users(long version) {
+        ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(CLUSTER);
+        config.getUsersBuilder().setVersion(version);
+        return config.build();
+    }
+
+    private static ClusterMap map(long version, String name) {
+        Table.Builder table =
+                Table.newBuilder()
+                        .setName(name)
+                        .setId(name)
+                        .setKeyspace(RevertiblePartitions.TABLE.value())
+                        .setState(TableState.ACTIVE)
+                        .setKeySchema(ClusterCodec.toWire(KeySchema.of("id", KeyType.S)));
+        table.getManagedBuilder().getRecoveryBuilder().setDays(1).setArchive("main");
+        MapUpdate.Builder update =
+                MapUpdate.newBuilder()
+                        .setCluster(CLUSTER)
+                        .setVersion(version)
+                        .setFull(true)
+                        .addTables(table);
+        update.addPartitionsBuilder().setId(1).setEpoch(1);
+        return ClusterMap.EMPTY.updated(update.build());
+    }
+
+    private Snapshot snapshot() {
+        return new Snapshot(List.copyOf(partitions.states), jobStore.running());
+    }
+
+    private void revertItems(Snapshot snapshot) {
+        partitions.states.clear();
+        partitions.states.addAll(snapshot.partitions);
+    }
+
+    private void revert(Snapshot snapshot) {
+        revertItems(snapshot);
+        jobStore.running().forEach(jobStore::delete);
+        snapshot.jobs.forEach(job -> jobStore.put(job, ""));
+    }
+
+    private void days(int count) {
+        for (int i = 0; i < count; i++) {
+            now = now.plus(Duration.ofDays(1));
+            rounds(2);
+        }
+    }
+
+    private void rounds(int count) {
+        for (int i = 0; i < count; i++) {
+            now = now.plus(INTERVAL);
+            for (int runs = 0; !jobs.due().isEmpty(); runs++) {
+                assertThat(runs).isLessThan(100);
+                run(jobs.due().getFirst());
+            }
+        }
+    }
+
+    private void run(Job job) {
+        Lease lease = jobs.acquire(job).orElseThrow();
+        lease.run(
+                job.kind().equals(RecoveryJob.KIND)
+                        ? new RecoveryJob(context)
+                        : new IdleRecoveryJob(context));
+        assertThat(lease.job().error()).isEmpty();
+    }
+
+    private LiveTable live() {
+        return context.tables().find(TABLE).orElseThrow();
+    }
+
+    private LogArchiver archiver() {
+        return new LogArchiver(
+                context,
+                new TableCapture(context, live(), () -> Deadline.after(1, TimeUnit.DAYS)),
+                archive);
+    }
+
+    private RecoveryStatus status() {
+        return points.recoverable(TABLE, "").getFirst();
+    }
+
+    private List<String> latest() {
+        return items(RestoreSource.newBuilder());
+    }
+
+    private List<String> items(RestoreSource.Builder source) {
+        List<String> items = new ArrayList<>();
+        try (var cursor =
+                points.items(points.resolve(source.setTable(TABLE).build()), KeySelection.ALL)) {
+            cursor.forEachRemaining(record -> items.add(record.getItem().toStringUtf8()));
+        }
+        return items.stream().sorted().toList();
+    }
+
+    private List<String> problems() {
+        BackupAges ages = new BackupAges(context, () -> map, new SimpleMeterRegistry());
+        ages.refreshContinuous();
+        return ages.problems().stream().map(RevertedClusterTest::summary).toList();
+    }
+
+    private static String summary(HealthProblem problem) {
+        return problem.getVerdict() + " " + problem.getCode();
+    }
+}
