@@ -229,7 +229,7 @@ public final class BackupCatalog {
         return isId(id) && !archive.list(markerName(id)).isEmpty() && !isDeleted(id);
     }
 
-    private boolean isDeleted(String id) {
+    boolean isDeleted(String id) {
         return archive.list(ROOT + id + "/").stream().anyMatch(name -> name.startsWith("deleted-"));
     }
 

@@ -8,6 +8,7 @@ import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.v1.Table;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -20,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +35,8 @@ public final class TableArchive {
     private static final String TABLES = "tables/";
     private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{64}/)?[0-9A-Za-z-]{1,64}");
     private static final Pattern TWO_NUMBERS = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})");
+    private static final String EXPIRED = "expired-";
+    private static final Pattern EXPIRY = Pattern.compile(EXPIRED + "([0-9a-f]{16})(-all)?");
     private static final int LISTINGS_MAX = 4;
 
     /// The data objects that one garbage collection deletes. Archiving waits meanwhile.
@@ -132,7 +136,8 @@ public final class TableArchive {
                         timeline.lastSegment()
                                 .map(this::manifest)
                                 .orElse(RecoveryManifest.getDefaultInstance());
-                return new Head(timeline, last.getMarker(), baseMarker(timeline), last.getHistoryFrom());
+                return new Head(
+                        timeline, last.getMarker(), baseMarker(timeline), last.getHistoryFrom());
             });
         } catch (CorruptArchiveException _) {
             return new Head(timeline(), 0, 0, 0);
@@ -151,15 +156,37 @@ public final class TableArchive {
     }
 
     public Timeline timeline() {
+        List<String> names = archive.list(manifests);
         return new Timeline(
-                archive.list(manifests).stream()
-                        .map(Span::parse)
-                        .flatMap(Optional::stream)
-                        .toList());
+                names.stream().map(Span::parse).flatMap(Optional::stream).toList(),
+                names.stream()
+                        .map(EXPIRY::matcher)
+                        .filter(Matcher::matches)
+                        .map(name ->
+                                new Timeline.Expiry(
+                                        HexFormat.fromHexDigitsToLong(name.group(1)),
+                                        name.group(2) != null))
+                        .reduce(Timeline.Expiry.NONE, (_, later) -> later));
     }
 
     public RecoveryManifest manifest(Span span) {
         return archive.get(name(span), RecoveryManifest.parser());
+    }
+
+    /// Returns the manifest of a segment, or of the one that has superseded it since it was listed.
+    RecoveryManifest manifestOrSuccessor(Span segment) {
+        try {
+            return manifest(segment);
+        } catch (CorruptArchiveException e) {
+            return withTimeline(timeline ->
+                    manifest(
+                            timeline.segments().stream()
+                                    .filter(other ->
+                                            other.from() <= segment.from()
+                                                    && segment.to() <= other.to())
+                                    .findFirst()
+                                    .orElseThrow(() -> e)));
+        }
     }
 
     String name(Span span) {
@@ -338,7 +365,8 @@ public final class TableArchive {
     /// Describes a lost or corrupt manifest that makes times unrestorable. It reads few manifests.
     public Optional<String> corruption() {
         try {
-            return withTimeline(timeline -> lostManifests(timeline, timeline.edges())).stream()
+            return withTimeline(timeline -> lostManifests(timeline.unexpired(), Timeline::edges))
+                    .stream()
                     .findFirst()
                     .map(name -> new CorruptArchiveException(name, "is missing").getMessage());
         } catch (CorruptArchiveException e) {
@@ -350,14 +378,14 @@ public final class TableArchive {
     /// other manifest refers to a lost one, its exact name is unknown, and the name returned ends
     /// in `*`.
     public List<String> lostManifests(Timeline timeline) {
-        return lostManifests(timeline, timeline.segments());
+        return lostManifests(timeline.unexpired(), Timeline::segments);
     }
 
-    private List<String> lostManifests(Timeline timeline, List<Span> referrers) {
+    private List<String> lostManifests(
+            Timeline timeline, Function<Timeline, List<Span>> referrers) {
         SortedSet<String> lost = new TreeSet<>();
-        long oldestBase =
-                timeline.bases().isEmpty() ? Long.MAX_VALUE : timeline.bases().getFirst().from();
-        for (Span segment : referrers) {
+        long oldestBase = timeline.start();
+        for (Span segment : referrers.apply(timeline)) {
             RecoveryManifest manifest = manifest(segment);
             Span.parse(manifest.getPrevious())
                     .filter(previous ->
@@ -366,7 +394,8 @@ public final class TableArchive {
                                             < previous.to())
                     .ifPresent(previous -> lost.add(name(previous)));
             Span.parse(manifest.getBase())
-                    .filter(base -> !timeline.bases().contains(base))
+                    .filter(base ->
+                            !timeline.bases().contains(base) && !timeline.expiry().covers(base))
                     // A missing base is lost unless it has expired. Garbage collection deletes a
                     // base together with the log that only it needs, so a remaining log is a sign
                     // of loss.
@@ -383,7 +412,7 @@ public final class TableArchive {
         boolean lacksLog =
                 timeline.newestBase()
                         .map(base -> timeline.end() < base.from() || timeline.windows().isEmpty())
-                        .orElse(timeline.segments().isEmpty());
+                        .orElse(timeline.segments().isEmpty() && !timeline.expiry().isFinal());
         if (lost.isEmpty() && lacksLog) {
             lost.add(manifests + "log-*");
         }
@@ -391,8 +420,9 @@ public final class TableArchive {
     }
 
     /// Whether a missing base, which is older than all present ones, was needed only for times
-    /// before the recovery period. Garbage collection has then deleted it. Its log can still be
-    /// present, because the collection is running or was interrupted.
+    /// before the recovery period. A garbage collection that left no record, as in a full archive,
+    /// has then deleted it. Its log can still be present, because the collection is running or was
+    /// interrupted.
     private boolean hasExpired(Span base, Timeline timeline) {
         long served = Math.min(timeline.reach(base.from()), timeline.bases().getFirst().to());
         Duration period = Duration.ofDays(manifest(timeline.segments().getLast()).getDays());
@@ -413,13 +443,16 @@ public final class TableArchive {
     public Remains collectGarbage(long horizon, long nowMs) {
         Timeline timeline = timeline();
         long needed = timeline.neededFrom(Math.min(horizon, lowestPin(nowMs)));
-        timeline.bases().stream()
-                .filter(base -> base.from() < needed)
-                .forEach(base -> archive.delete(name(base)));
+        Timeline.Expiry expiry = new Timeline.Expiry(needed, timeline.end() < needed);
+        List<Span> spans =
+                Stream.concat(timeline.bases().stream(), timeline.segments().stream())
+                        .filter(expiry::covers)
+                        .toList();
+        if (!spans.isEmpty() && needed > timeline.expiry().neededFrom()) {
+            record(expiry);
+        }
         deleteSuperseded(timeline);
-        timeline.segments().stream()
-                .filter(segment -> segment.to() < needed)
-                .forEach(segment -> archive.delete(name(segment)));
+        spans.forEach(span -> archive.delete(name(span)));
         // Names sort by version.
         List<String> expired =
                 numbered(archive.listFirst(data, DELETIONS_MAX)).stream()
@@ -435,9 +468,29 @@ public final class TableArchive {
         return timeline.end() < needed ? Remains.NOTHING : Remains.HISTORY;
     }
 
+    /// Lets readers tell the manifests that are being deleted from lost ones.
+    private void record(Timeline.Expiry expiry) {
+        String name =
+                EXPIRED + BackupStore.hex(expiry.neededFrom()) + (expiry.isFinal() ? "-all" : "");
+        try {
+            archive.mark(manifests + name);
+        } catch (UncheckedIOException _) {
+            // A full archive has no space for it until the garbage is deleted.
+            return;
+        }
+        deleteExpiries(earlier -> earlier.compareTo(name) < 0);
+    }
+
+    private void deleteExpiries(Predicate<String> names) {
+        archive.list(manifests).stream()
+                .filter(EXPIRY.asMatchPredicate().and(names))
+                .forEach(name -> archive.delete(manifests + name));
+    }
+
     /// Removes a table that has no manifests left from the archive's list of tables.
     public void unregister(String tableName) {
         archive.delete(directory(tableName) + id);
+        deleteExpiries(_ -> true);
     }
 
     private long lowestPin(long nowMs) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The restorable versions of a table, derived from the names of its manifests. A manifest is valid
 /// regardless of which others exist, so segments may overlap and may come from any worker.
@@ -20,7 +21,22 @@ public final class Timeline {
 
     private final List<Span> superseded = new ArrayList<>();
 
-    Timeline(List<Span> spans) {
+    /// The record of the latest garbage collection, which it stores before it deletes manifests.
+    ///
+    /// @param neededFrom all that ends before this version has expired
+    /// @param isFinal whether that is all that the table had
+    record Expiry(long neededFrom, boolean isFinal) {
+        static final Expiry NONE = new Expiry(0, false);
+
+        boolean covers(Span span) {
+            return (span.kind() == Span.Kind.BASE ? span.from() : span.to()) < neededFrom;
+        }
+    }
+
+    private final Expiry expiry;
+
+    Timeline(List<Span> spans, Expiry expiry) {
+        this.expiry = expiry;
         Comparator<Span> longestFirst =
                 Comparator.comparingLong(Span::from).thenComparingLong(span -> -span.to());
         for (Span span : spans.stream().sorted(longestFirst).toList()) {
@@ -32,6 +48,24 @@ public final class Timeline {
                 superseded.add(span);
             }
         }
+    }
+
+    Expiry expiry() {
+        return expiry;
+    }
+
+    /// Returns the timeline that remains when garbage collection has ended.
+    Timeline unexpired() {
+        return new Timeline(
+                Stream.concat(bases.stream(), segments.stream())
+                        .filter(span -> !expiry.covers(span))
+                        .toList(),
+                expiry);
+    }
+
+    /// Returns the version before which no object is needed.
+    long start() {
+        return bases.isEmpty() ? Long.MAX_VALUE : bases.getFirst().from();
     }
 
     List<Span> bases() {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -257,7 +258,72 @@ class ArchiveFormatTest {
         assertThat(problems(plain)).isEmpty();
 
         assertThat(table.collectGarbage(31, 1001)).isEqualTo(TableArchive.Remains.NOTHING);
+        table.unregister(TABLE.getName());
         assertThat(objects.list("recovery/")).isEmpty();
+    }
+
+    /// The horizon expires the first base, or all.
+    @ParameterizedTest
+    @ValueSource(longs = {28, 31})
+    void verifiesBeforeEachStepOfAGarbageCollection(long horizon) {
+        writeSampleWithSecondBase();
+        List<String> found = new ArrayList<>();
+        TableArchive collected =
+                new TableArchive(
+                        plain.guardedBy(() -> {
+                            found.addAll(problems(plain));
+                            table.corruption().filter(_ -> horizon == 28).ifPresent(found::add);
+                        }),
+                        TABLE.getId());
+
+        if (collected.collectGarbage(horizon, 0) == TableArchive.Remains.NOTHING) {
+            collected.unregister(TABLE.getName());
+        }
+
+        assertThat(found).isEmpty();
+        assertThat(problems(plain)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {28, 31})
+    void ignoresWhatExpiresWhileItIsVerified(long horizon) {
+        long total = Long.MAX_VALUE;
+        for (long step = 1; step < total; step++) {
+            objects.list("").forEach(object -> objects.delete(object.key()));
+            writeSampleWithSecondBase();
+            total = ArchiveVerifier.verify(plain, Optional.empty(), _ -> {}).objects();
+            long at = step;
+            Consumer<ArchiveVerifier.Report> expire =
+                    progress -> {
+                        if (progress.objects() == at) {
+                            new BackupCatalog(plain).delete(BACKUP, 0);
+                            var _ = table.collectGarbage(horizon, 0);
+                        }
+                    };
+
+            assertThat(ArchiveVerifier.verify(plain, Optional.empty(), expire).problems())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void namesALossAfterAGarbageCollection() {
+        writeSampleWithSecondBase();
+        var _ = table.collectGarbage(28, 0);
+        objects.list("recovery/id-1/manifests/").stream()
+                .filter(object -> !object.key().contains("expired"))
+                .forEach(object -> objects.delete(object.key()));
+
+        assertThat(problems(plain)).singleElement().asString().contains("log-*");
+    }
+
+    private void writeSampleWithSecondBase() {
+        writeSample(plain);
+        commit(
+                table,
+                new Span(Span.Kind.BASE, 25, 26),
+                RecoveryManifest.newBuilder(),
+                record("a", 0, "3"));
     }
 
     @Test
@@ -391,7 +457,8 @@ class ArchiveFormatTest {
                 record("c", 21, "1"),
                 record("a", 22, "3"));
         MapCopies.write(
-                store, 0,
+                store,
+                0,
                 MapUpdate.newBuilder().setCluster(-7).setVersion(3).addTables(TABLE).build());
     }
 

@@ -194,17 +194,9 @@ record HistoryJob(
         List<String> problems = List.of();
         try {
             if (store.isPresent()) {
-                Supplier<List<String>> check =
-                        () ->
-                                ArchiveVerifier.verifyTable(
-                                                store.get(), tableId, _ -> lease.check())
-                                        .problems();
-                // Objects expire while they are being read, so only a repeated finding counts.
-                List<String> first = check.get();
                 problems =
-                        first.isEmpty()
-                                ? first
-                                : check.get().stream().filter(first::contains).toList();
+                        ArchiveVerifier.verifyTable(store.get(), tableId, _ -> lease.check())
+                                .problems();
             }
         } catch (UncheckedIOException e) {
             problems = unreadable(e, lease);
