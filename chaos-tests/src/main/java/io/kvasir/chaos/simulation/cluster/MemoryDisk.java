@@ -84,6 +84,14 @@ final class MemoryDisk {
         }
     }
 
+    /// Takes a snapshot of a partition's flushed writes, and returns the action that puts it back.
+    Runnable snapshot(PartitionId partition) {
+        Contents copy = new Contents();
+        copy.durable.putAll(Objects.requireNonNull(partitions.get(partition)).durable);
+        copy.live.putAll(copy.durable);
+        return () -> partitions.put(partition, copy);
+    }
+
     /// The disk as seen by one run of the node's process.
     NodeStore mount(Delay flushes, BooleanSupplier running) {
         return new Mounted(flushes, running);

@@ -522,6 +522,21 @@ public final class SimulatedNodes {
         run(cluster.start(name)).openStored();
     }
 
+    /// Takes a snapshot of a partition on all disks, unless a node lacks a running replica.
+    ///
+    /// @return puts it back; all nodes must be stopped then
+    public Optional<Runnable> snapshot(PartitionId partition) {
+        if (names.stream().anyMatch(name -> replica(name, partition).isEmpty())) {
+            return Optional.empty();
+        }
+        List<Runnable> reverts = new ArrayList<>();
+        for (String name : names) {
+            reverts.add(disk(name).snapshot(partition));
+            reverts.add(cluster.snapshot(name, new GroupId(partition.value())));
+        }
+        return Optional.of(() -> reverts.forEach(Runnable::run));
+    }
+
     /// Restarts a crashed node on an empty disk, and has the leader add it under its new identity.
     public void restartWiped(String name) {
         disks.put(name, newDisk());

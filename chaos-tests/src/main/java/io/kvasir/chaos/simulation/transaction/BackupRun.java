@@ -18,6 +18,7 @@ import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.JobStore;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.MemoryJobStore;
@@ -69,8 +70,9 @@ import java.util.stream.IntStream;
 
 /// A simulation of the real backup jobs over several days. Transactions span a table with recovery
 /// and one without, while partitions split, merge and change leaders. Workers die, or pause until
-/// others have taken over, and the object store fails. Every restore must equal the history of the
-/// items at its version. Scans, log copies and restores are split into up to three jobs.
+/// others have taken over, and the object store fails. Disks go back to snapshots. Every restore
+/// must equal the history of the items at its version. Scans, log copies and restores are split
+/// into up to three jobs.
 public final class BackupRun extends TransactionScenario {
     private static final Table RECOVERED = table(1);
     private static final List<Table> TABLES = List.of(RECOVERED, table(2));
@@ -112,6 +114,7 @@ public final class BackupRun extends TransactionScenario {
 
     private final SimulatedTables source = new SimulatedTables(this::delay);
     private final FaultPlan faults = nodeFaults(PHASES + 1, STEPS, usual -> usual);
+    private final JobStore jobStore = new MemoryJobStore();
     private final BackupContext context;
     private final BackupStore store;
     private final RestorePoints points;
@@ -123,6 +126,9 @@ public final class BackupRun extends TransactionScenario {
     private final List<String> violations = new ArrayList<>();
     private boolean isPaused;
     private boolean isDeleted;
+
+    /// The version of the last revert; 0 if there was none.
+    private long revertedAt;
 
     public BackupRun(Seed seed) {
         super(
@@ -147,7 +153,7 @@ public final class BackupRun extends TransactionScenario {
                 new BackupContext(
                         source,
                         new Storage(),
-                        new Jobs(new MemoryJobStore(), clocks::now),
+                        new Jobs(jobStore, clocks::now),
                         new TreeMap<>(Map.of(ARCHIVE, store)),
                         seed.random("names"),
                         Duration.ofMillis(500),
@@ -282,10 +288,7 @@ public final class BackupRun extends TransactionScenario {
                 () ->
                         context.jobs().list(BackupJob.KIND, "").stream()
                                         .allMatch(job -> job.status() == Job.Status.FAILED)
-                                && new TableArchive(store, RECOVERED.getId())
-                                                .timeline()
-                                                .restorableEnd()
-                                        >= written);
+                                && archive().timeline().restorableEnd() >= written);
         context.jobs().list(BackupJob.KIND, "").forEach(this::judgeFailedBackup);
         workUntil("an idle span extends the archive", this::isIdle);
         attempt(() ->
@@ -294,6 +297,10 @@ public final class BackupRun extends TransactionScenario {
                                 .setTable(RECOVERED.getName())
                                 .setTimeMs(Versions.millis(idleEnd()))));
         workUntil("restores finish", filling::isEmpty);
+        if (chance(0.3)) {
+            revertDisks();
+            return;
+        }
         if (chance(0.5)) {
             putOrDelete();
             simulation.runFor(TIMEOUT);
@@ -302,6 +309,24 @@ public final class BackupRun extends TransactionScenario {
             attempt(() -> startRestoreJob(points.resolve(latest)));
         }
         clocks.skip(Duration.ofHours(random.nextInt(2, 21)));
+    }
+
+    /// Loses archived writes. The next round's faults meet the archive as it finds that out.
+    private void revertDisks() {
+        simulation.runFor(Lease.DURATION);
+        DiskSnapshot snapshot = new DiskSnapshot(this, jobStore);
+        IntStream.range(0, KEYS_PER_TABLE).forEach(_ -> putOrDelete());
+        simulation.runFor(Lease.DURATION);
+        long written = lastWrite(RECOVERED);
+        workUntil("the writes are archived", () -> archive().timeline().restorableEnd() >= written);
+        IntStream.range(0, random.nextInt(4)).forEach(_ -> work());
+        simulation.count("disks are reverted");
+        revertedAt = snapshot.revert();
+        awaitAllKeysServed();
+    }
+
+    private TableArchive archive() {
+        return new TableArchive(store, RECOVERED.getId());
     }
 
     /// A backup may fail only if an outage outlasted the changes that it needs.
@@ -320,7 +345,7 @@ public final class BackupRun extends TransactionScenario {
     }
 
     private boolean isIdle() {
-        return idleEnd() > new TableArchive(store, RECOVERED.getId()).timeline().end();
+        return idleEnd() > archive().timeline().end();
     }
 
     @Override
@@ -337,6 +362,12 @@ public final class BackupRun extends TransactionScenario {
             restore(RestoreSource.newBuilder().setBackupId(backup.getId()));
         }
         workUntil("restores finish", filling::isEmpty);
+        if (archive().head().historyFrom() != 0) {
+            simulation.count("a history has begun");
+            if (revertedAt == 0) {
+                violations.add("a history began, although nothing went back");
+            }
+        }
         violations.addAll(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems());
         clocks.skip(Duration.ofDays(3));
         workUntil(
@@ -420,12 +451,19 @@ public final class BackupRun extends TransactionScenario {
         return JobResult.DELETED;
     }
 
-    /// A restore may fail only if an outage outlasted the changes that it needs, and must say so.
+    /// A restore may fail only if an outage outlasted the changes that it needs, or the archive had
+    /// not yet noticed a revert, and must say so.
     private void judgeFailedRestore(RestorePoint point, String error) {
         simulation.count("a restore fails");
         long ageMs = clocks.now().toEpochMilli() - Versions.millis(point.getVersion());
+        boolean followsRevert =
+                revertedAt > 0
+                        && point.getVersion() > revertedAt
+                        && Versions.millis(point.getVersion() - revertedAt)
+                                < UNARCHIVED_MAX.toMillis();
         if (!error.contains("has a gap")
-                || ageMs < SimulatedTables.RETENTION.minus(UNARCHIVED_MAX).toMillis()) {
+                || (!followsRevert
+                        && ageMs < SimulatedTables.RETENTION.minus(UNARCHIVED_MAX).toMillis())) {
             violations.add("a restore failed after " + ageMs + " ms: " + error);
         }
     }

@@ -57,6 +57,15 @@ public final class VersionHistory {
         return items;
     }
 
+    /// Records that from a version on, a range has these items again.
+    void revert(KeyRange range, Map<Bytes, Item> items, long version) {
+        byKey.forEach((key, states) -> {
+            if (range.contains(key)) {
+                states.put(version, Optional.ofNullable(items.get(key)));
+            }
+        });
+    }
+
     /// The versions of all writes to a range, ascending.
     public List<Long> all(KeyRange range) {
         return byKey.entrySet().stream()

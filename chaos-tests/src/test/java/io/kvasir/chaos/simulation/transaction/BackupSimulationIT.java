@@ -11,6 +11,7 @@ class BackupSimulationIT {
     @Test
     void restoresEqualTheHistoryUnderFaultsOrReportAGap() {
         List<Integer> failedRestores = new ArrayList<>();
+        List<Integer> histories = new ArrayList<>();
 
         Seeds.each(
                 4,
@@ -18,8 +19,10 @@ class BackupSimulationIT {
                     BackupRun run = new BackupRun(seed);
                     assertThat(run.run().failures()).isEmpty();
                     failedRestores.add(run.simulation().countOf("a restore fails"));
+                    histories.add(run.simulation().countOf("a history has begun"));
                 });
 
         assertThat(failedRestores).anyMatch(count -> count > 0);
+        assertThat(histories).anyMatch(count -> count > 0);
     }
 }

@@ -119,6 +119,16 @@ final class ReplicaDisk {
         term = Math.max(term, position.term());
     }
 
+    /// Returns what a crash would leave now.
+    ReplicaDisk snapshot() {
+        ReplicaDisk copy = new ReplicaDisk(base, baseConfiguration);
+        copy.entries.addAll(entries);
+        copy.term = term;
+        copy.syncedIndex = syncedIndex;
+        copy.crash();
+        return copy;
+    }
+
     void crash() {
         if (syncedIndex < lastIndex()) {
             truncateFrom(syncedIndex + 1);

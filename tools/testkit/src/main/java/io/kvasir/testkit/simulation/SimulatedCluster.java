@@ -8,6 +8,8 @@ import io.kvasir.replication.Member;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -83,6 +85,16 @@ public final class SimulatedCluster {
     public void crash(String node) {
         simulation.trace("crash " + node);
         server(node).crash();
+    }
+
+    /// Takes a snapshot of a node's log of a group.
+    ///
+    /// @return puts it back; the node must be stopped then
+    public Runnable snapshot(String node, GroupId group) {
+        Map<GroupId, ReplicaDisk> logs =
+                Objects.requireNonNull(disks.get(server(node).member().replica()));
+        ReplicaDisk copy = Objects.requireNonNull(logs.get(group)).snapshot();
+        return () -> logs.put(group, copy);
     }
 
     public SimulatedServer server(String node) {
