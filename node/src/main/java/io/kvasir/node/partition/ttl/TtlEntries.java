@@ -16,9 +16,11 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +132,7 @@ public final class TtlEntries {
             long nowSeconds,
             Function<Bytes, @Nullable Bytes> view) {
         List<Mutation> mutations = new ArrayList<>();
+        Set<Bytes> items = new HashSet<>();
         for (Bytes indexKey : indexKeys) {
             Bytes globalKey = TtlKey.globalKey(indexKey);
             // A split's child may still have to be seeded from this store.
@@ -137,6 +140,10 @@ public final class TtlEntries {
                 continue;
             }
             mutations.add(new Mutation.Delete(indexKey));
+            // An item whose expiry time was changed has several index entries.
+            if (!items.add(globalKey)) {
+                continue;
+            }
             Bytes key = Space.ITEM.key(globalKey);
             Bytes stored = view.apply(key);
             OptionalLong at =

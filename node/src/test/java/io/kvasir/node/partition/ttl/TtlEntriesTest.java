@@ -111,6 +111,17 @@ class TtlEntriesTest {
     }
 
     @Test
+    void deletesItemWithSeveralIndexEntriesOnce() {
+        put(A, NOW + 20);
+        put(A, NOW + 100);
+        List<Bytes> entries = replica.store.keySet().stream().filter(Space.EXPIRY::holds).toList();
+
+        assertThat(TtlEntries.expire(replica.state, entries, NOW + 200, replica.store::get))
+                .hasSize(3)
+                .containsOnlyOnce(new Mutation.Delete(Space.ITEM.key(A)));
+    }
+
+    @Test
     void ignoresTtlThatIsNotANumberOrOlderThanFiveYears() {
         put(A, AttributeValue.of(Long.toString(NOW)));
         put(B, NOW - 5 * 366 * 86_400L);
