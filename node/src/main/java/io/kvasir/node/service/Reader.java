@@ -96,12 +96,20 @@ public final class Reader {
                     StoredItem item = StoredItem.decode(key, value);
                     response.addItems(
                             hidden.is(key, item)
-                                    ? io.kvasir.proto.internal.v1.StoredItem.getDefaultInstance()
+                                    ? hidden(item)
                                     : wire(item, projected.apply(item)));
                 }
             }
         }
         return Optional.of(response);
+    }
+
+    /// An expired item keeps its version. Otherwise a read transaction could not notice that the
+    /// item was replaced by one that has expired too, and was present in between.
+    private static io.kvasir.proto.internal.v1.StoredItem hidden(StoredItem item) {
+        return io.kvasir.proto.internal.v1.StoredItem.newBuilder()
+                .setVersion(item.version())
+                .build();
     }
 
     /// Reports, for each key without an item, the latest time at which one may have been deleted.

@@ -104,6 +104,15 @@ class ReaderTest {
     }
 
     @Test
+    void hiddenItemShowsOnlyItsVersion() {
+        var response = reader.keys(new Store(), keys(1), Tier.DISK, (_, _) -> true).orElseThrow();
+
+        assertThat(response.getItems(0))
+                .isEqualTo(
+                        io.kvasir.proto.internal.v1.StoredItem.newBuilder().setVersion(1).build());
+    }
+
+    @Test
     void decodesOnlyNamedAttributes() {
         Item shown = Item.of("w", AttributeValue.of(2)).with("v", AttributeValue.of(1));
         var undecodable = io.kvasir.proto.v1.AttributeValue.newBuilder().setN("x").build();
