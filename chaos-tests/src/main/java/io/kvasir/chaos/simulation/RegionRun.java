@@ -14,7 +14,6 @@ import io.kvasir.node.store.Space;
 import io.kvasir.proto.v1.CheckReplicasResponse;
 import io.kvasir.proto.v1.TableReplica;
 import io.kvasir.testkit.Seed;
-import io.kvasir.testkit.checker.TtlTimes;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -156,7 +155,7 @@ final class RegionRun extends Scenario {
     /// Runs until all items have expired that ever will, all changes of replicas are complete, all
     /// writes are settled, and all tombstones are gone.
     private void awaitRest() {
-        simulation.runFor(TtlTimes.DELETED_WITHIN.plusSeconds(RegionHistory.LIFETIME_SECONDS_MAX));
+        simulation.runFor(TTL_DELAY_MAX.plusSeconds(RegionHistory.LIFETIME_SECONDS_MAX));
         Instant latest = Collections.max(world.all.stream().map(SimulatedRegion::now).toList());
         long version = HybridTime.ofMillis(latest.plusSeconds(3).toEpochMilli());
         for (int i = 0; history.violations.isEmpty() && !isAtRest(version); i++) {

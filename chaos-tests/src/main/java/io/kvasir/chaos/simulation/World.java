@@ -20,7 +20,7 @@ public enum World {
     MAP(seed -> new MapRun(seed).run()),
     /// Tables with a random combination of features, under a random combination of faults.
     FEATURES(seed -> FeatureRun.of(seed).run()),
-    /// `FEATURES`, with paginated reads of every table.
+    /// `FEATURES`, with mostly queries and scans as reads.
     PAGES(Feature.PAGES),
     /// `FEATURES`, with a TTL on every table.
     EXPIRY(Feature.TTL),

@@ -2,10 +2,10 @@ package io.kvasir.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.chaos.simulation.cluster.Scenario;
 import io.kvasir.node.partition.TtlSweep;
 import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.testkit.Seed;
-import io.kvasir.testkit.checker.TtlTimes;
 import io.kvasir.testkit.simulation.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class TtlSimulationTest {
         world.rounds(20);
         world.history.write(region, 0, RegionHistory.Kind.EXPIRING);
         world.history.resolve();
-        world.simulation.runFor(TtlTimes.DELETED_WITHIN);
+        world.simulation.runFor(Scenario.TTL_DELAY_MAX);
         long step = TtlKey.lastOver(region.now().getEpochSecond());
         region.result(
                 region.controlPlane

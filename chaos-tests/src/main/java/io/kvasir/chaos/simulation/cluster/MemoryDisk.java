@@ -23,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,13 +33,13 @@ import java.util.random.RandomGenerator;
 /// does.
 final class MemoryDisk {
     private final TreeMap<PartitionId, Contents> partitions = new TreeMap<>();
-    private final Consumer<Mutation> observer;
+    private final BiConsumer<StoreReader, List<Mutation>> observer;
     private final Consumer<KeyRange> scans;
     private boolean cold;
 
-    /// @param observer receives every mutation that is written
+    /// @param observer receives every write, with the store as it is before it
     /// @param scans receives the range of every scan
-    MemoryDisk(Consumer<Mutation> observer, Consumer<KeyRange> scans) {
+    MemoryDisk(BiConsumer<StoreReader, List<Mutation>> observer, Consumer<KeyRange> scans) {
         this.observer = observer;
         this.scans = scans;
     }
@@ -167,14 +168,14 @@ final class MemoryDisk {
             Delay flushes,
             BooleanSupplier running,
             BooleanSupplier cold,
-            Consumer<Mutation> observer,
+            BiConsumer<StoreReader, List<Mutation>> observer,
             Consumer<KeyRange> scans)
             implements PartitionStore {
 
         @Override
         public void write(List<Mutation> mutations) {
+            observer.accept(this, mutations);
             contents.write(mutations);
-            mutations.forEach(observer);
         }
 
         @Override
@@ -267,6 +268,9 @@ final class MemoryDisk {
 
         @Override
         public ScanEnd scan(KeyRange range, Direction direction, Tier tier, Visitor visitor) {
+            if (cold.getAsBoolean() && tier == Tier.CACHE) {
+                return ScanEnd.NOT_CACHED;
+            }
             scans.accept(range);
             NavigableMap<Bytes, Bytes> part = part(range);
             List<Map.Entry<Bytes, Bytes>> snapshot =

@@ -2,6 +2,7 @@ package io.kvasir.chaos.simulation.cluster;
 
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,9 @@ import java.util.random.RandomGenerator;
 /// The course of every simulation with nodes: start a workload, inject faults, heal, check. A seed
 /// determines the whole run.
 public abstract class Scenario {
+    /// The longest time from an expiration to the deletion of the item, in a healthy cluster.
+    public static final Duration TTL_DELAY_MAX = Duration.ofMinutes(1);
+
     protected final Simulation simulation;
     protected final RandomGenerator random;
     private boolean faulty;

@@ -7,6 +7,7 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.model.table.Table;
 import io.kvasir.node.partition.Merging.Sealed;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.count.Counts;
@@ -19,6 +20,7 @@ import io.kvasir.node.replica.MergeTask;
 import io.kvasir.node.replica.MergeWork;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.SealedSource;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.replication.Member;
 import io.kvasir.routing.events.RoutingEvents;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -52,6 +54,7 @@ public final class ScriptedControlPlane {
     private final Set<PartitionId> merged = new TreeSet<>();
     private Duration mergeDelayMax = SimulatedSealedSource.USUAL_DELAY_MAX;
     private Optional<List<Partition>> staleMap = Optional.empty();
+    private List<io.kvasir.proto.v1.Table> tables = List.of();
     private int splits;
     private int routers;
 
@@ -61,8 +64,8 @@ public final class ScriptedControlPlane {
         this.nodes = nodes;
         this.random = nodes.simulation.random("control plane " + nodes.names);
         this.splitsMax = splitsMax;
-        new ScriptedMaps(nodes, STALE_MAPS, () -> staleMap).start();
-        new ScriptedMaps(nodes, MAPS, this::map).start();
+        new ScriptedMaps(nodes, STALE_MAPS, () -> staleMap, () -> tables).start();
+        new ScriptedMaps(nodes, MAPS, this::map, () -> tables).start();
     }
 
     /// Starts a router that receives a new map within a second.
@@ -80,6 +83,11 @@ public final class ScriptedControlPlane {
     /// from a partition that was merged.
     public void publishStaleMap() {
         staleMap = map();
+    }
+
+    /// Sends all routers these tables, within a second.
+    public void publish(List<Table> all) {
+        tables = all.stream().map(ClusterCodec::toWire).toList();
     }
 
     private Optional<List<Partition>> map() {

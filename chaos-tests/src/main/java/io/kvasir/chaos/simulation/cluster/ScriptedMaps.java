@@ -6,6 +6,7 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.MapUpdate;
+import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.WatchMapRequest;
 import java.time.Duration;
 import java.util.List;
@@ -18,15 +19,20 @@ final class ScriptedMaps extends ClusterGrpc.ClusterImplBase {
 
     private final SimulatedHost host;
     private final Supplier<Optional<List<Partition>>> partitions;
+    private final Supplier<List<Table>> tables;
     private final MapUpdate.Builder map = MapUpdate.newBuilder().setFull(true).setVersion(1);
 
     /// Starts with the initial partition.
     ///
     /// @param partitions supplies the next map; empty to keep the last
     ScriptedMaps(
-            SimulatedNodes nodes, String name, Supplier<Optional<List<Partition>>> partitions) {
+            SimulatedNodes nodes,
+            String name,
+            Supplier<Optional<List<Partition>>> partitions,
+            Supplier<List<Table>> tables) {
         this.host = nodes.network.start(name);
         this.partitions = partitions;
+        this.tables = tables;
         nodes.names.forEach(node -> map.addNodes(ClusterCodec.toWire(nodes.node(node))));
         map.addPartitions(ClusterCodec.toWire(nodes.whole()));
     }
@@ -54,6 +60,9 @@ final class ScriptedMaps extends ClusterGrpc.ClusterImplBase {
                         map.clearPartitions()
                                 .addAllPartitions(all)
                                 .setVersion(map.getVersion() + 1));
+        if (!tables.get().equals(map.getTablesList())) {
+            map.clearTables().addAllTables(tables.get()).setVersion(map.getVersion() + 1);
+        }
         long version = map.getVersion();
         if (version > sentVersion) {
             stream.onNext(map.build());

@@ -45,6 +45,7 @@ public final class ShardReader {
     private final Map<String, Long> next = new TreeMap<>();
 
     private final SequencedMap<Bytes, ByteString> items = new TreeMap<>();
+    private final List<Change> received = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
 
     /// @param serving the replicas that consider themselves leaders of serving partitions
@@ -71,6 +72,11 @@ public final class ShardReader {
     /// The items that result from the changes read so far.
     public SequencedMap<Bytes, ByteString> items() {
         return items;
+    }
+
+    /// The changes read so far, in the order in which a consumer gets them.
+    public List<Change> received() {
+        return received;
     }
 
     public List<String> wrong() {
@@ -203,6 +209,7 @@ public final class ShardReader {
     }
 
     private void take(Change change) {
+        received.add(change);
         Bytes key = ItemCodec.fromWire(change.getKey());
         @Nullable ByteString before = items.get(key);
         @Nullable ByteString reported = change.hasOldImage() ? change.getOldImage() : null;

@@ -32,6 +32,7 @@ import io.kvasir.node.service.RequestMetrics;
 import io.kvasir.node.service.SlowRequestWatch;
 import io.kvasir.node.service.StorageService;
 import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.StoreReader;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
@@ -52,10 +53,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /// A set of simulated nodes that all replicate every partition.
@@ -102,9 +105,10 @@ public final class SimulatedNodes {
     private final TreeMap<String, IndexBarriers> barriers = new TreeMap<>();
     private final MemoryDisk.Delay flushes;
     private Level level = Level.OF_BUILD;
-    private Consumer<Mutation> writeObserver = _ -> {};
+    private BiConsumer<StoreReader, List<Mutation>> writeObserver = (_, _) -> {};
     private Consumer<KeyRange> scanObserver = _ -> {};
     private Front front = (_, service) -> service.bindService().getMethods();
+    private LongSupplier diskDelayNanos = () -> 0;
     private int copies;
     private boolean isAddingMember;
 
@@ -206,7 +210,8 @@ public final class SimulatedNodes {
 
     private MemoryDisk newDisk() {
         return new MemoryDisk(
-                mutation -> writeObserver.accept(mutation), range -> scanObserver.accept(range));
+                (store, mutations) -> writeObserver.accept(store, mutations),
+                range -> scanObserver.accept(range));
     }
 
     /// A bug fails the run even if the node can continue.
@@ -270,10 +275,19 @@ public final class SimulatedNodes {
 
     private StorageService service(
             SimulatedHost host, Agent agent, Replicas running, CapacityMeters capacity) {
+        Executor disk =
+                read -> {
+                    long delayNanos = diskDelayNanos.getAsLong();
+                    if (delayNanos == 0) {
+                        read.run();
+                    } else {
+                        host.after(delayNanos, read);
+                    }
+                };
         return new StorageService(
                 running,
                 agent.cluster(),
-                new DiskReads(Runnable::run, Runnable::run),
+                new DiskReads(disk, disk),
                 Runnable::run,
                 EVENTUAL_BOUND,
                 // Scenarios that call a service directly expect its response at once.
@@ -320,6 +334,11 @@ public final class SimulatedNodes {
 
     /// Reports every mutation that any replica writes to its store.
     public void observeWrites(Consumer<Mutation> observer) {
+        observeBatches((_, mutations) -> mutations.forEach(observer));
+    }
+
+    /// Like [#observeWrites], by atomic batches, each with the store as it is before the batch.
+    public void observeBatches(BiConsumer<StoreReader, List<Mutation>> observer) {
         writeObserver = observer;
     }
 
@@ -458,6 +477,12 @@ public final class SimulatedNodes {
     /// Simulates cold caches: from now on, no stored data is in memory.
     public void haveColdDisks() {
         disks.values().forEach(MemoryDisk::cool);
+    }
+
+    /// Delays the reads that need the disk, so that their partition can change after their
+    /// admission.
+    public void delayDiskReads(LongSupplier nanos) {
+        diskDelayNanos = nanos;
     }
 
     /// The partition's replica on a node, if the node is running.

@@ -10,7 +10,7 @@ public enum Feature {
     TRANSACTIONS,
     /// Point-in-time recovery.
     RECOVERY,
-    /// Paginated reads of an item collection that grows.
+    /// Most reads are queries and scans.
     PAGES,
     /// In each round, only a narrow range of keys is written, so that most partitions are idle.
     SKEWED_KEYS

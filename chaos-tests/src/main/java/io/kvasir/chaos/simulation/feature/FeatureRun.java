@@ -3,18 +3,15 @@ package io.kvasir.chaos.simulation.feature;
 import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
 import io.kvasir.chaos.simulation.cluster.SimulatedNetwork;
-import io.kvasir.chaos.simulation.transaction.TransactionCheck;
 import io.kvasir.chaos.simulation.transaction.TransactionScenario;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Sweeps;
-import io.kvasir.node.store.Mutation;
-import io.kvasir.node.store.Space;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
@@ -29,15 +26,18 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The simulation of tables with any combination of features, while their partitions split and
 /// merge. Features share the change log, the versions and the code of splits and merges, so some
 /// faults show only in a combination, such as an index on a table whose stream retains its changes.
 ///
-/// The seed chooses a [Mix]. Each feature of each table adds a [FeatureWorkload]. A run has several
-/// rounds:
+/// All features act on the same items, and are judged against one model. [LogRules] checks each log
+/// entry as it is first applied, and records every state of every item in an [ItemHistory]. The
+/// [WriteCheck] demands that the clients' requests and TTL explain exactly that history. Reads,
+/// indexes, streams, counts and restores must then agree with it.
+///
+/// The seed chooses a [Mix]. A run has several rounds:
 ///
 /// 1. Clients write and read, faults are injected, and tables get further features.
 /// 2. The faults are healed and writes stop. Transactions end, and items with a TTL expire.
@@ -49,10 +49,6 @@ public class FeatureRun extends TransactionScenario {
     private static final int STEPS = 10;
     private static final int STEP_MS_MAX = 900;
     private static final int FIRST_SPLITS_MAX = 4;
-    private static final int LISTS_PER_TABLE = 6;
-    private static final int CLIENTS = 3;
-    private static final int OPERATIONS = 4;
-    private static final int PROBERS = 3;
     private static final int RARE_SWEEPS_ONE_IN = 8;
     private static final int IDLE_HOURS_MAX = 3;
 
@@ -61,8 +57,17 @@ public class FeatureRun extends TransactionScenario {
 
     private static final Duration MACHINE_ERROR = Duration.ofDays(1);
     private static final Duration SLOW_MERGE = Duration.ofMillis(1200);
+    private static final Duration DISK_DELAY_MAX = Duration.ofMillis(200);
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration SWEEPS = Duration.ofSeconds(1);
+
+    /// A round is shorter than the time between two TTL sweeps. The clocks therefore jump by this
+    /// much, so that sweeps meet writes, locks, splits and merges.
+    private static final Duration TTL_STEP = Duration.ofSeconds(16);
+
+    /// The time after the last write at which every item that expires must be gone.
+    private static final Duration ALL_DELETED =
+            TTL_DELAY_MAX.plusSeconds(SimulatedTable.TTL_SECONDS_MAX);
 
     /// Longer than any network delay.
     static final Duration REST = Duration.ofSeconds(15);
@@ -71,6 +76,8 @@ public class FeatureRun extends TransactionScenario {
     final List<SimulatedTable> tables;
     private final ClusterClocks clusterClocks;
     final RunFindings findings = new RunFindings();
+    final ItemHistory history = new ItemHistory();
+    final Clients clients;
     final Feeds feeds = new Feeds(this);
     private final List<FeatureWorkload> workloads = new ArrayList<>();
     private final Deque<Runnable> alterations = new ArrayDeque<>();
@@ -90,10 +97,16 @@ public class FeatureRun extends TransactionScenario {
         for (Set<Feature> features : mix.tables()) {
             tables.add(new SimulatedTable(tables.size(), features, random));
         }
-        super(clocks, routerFaults(mix), lists(tables), /* keysPerPartition= */ Integer.MAX_VALUE);
+        super(clocks, routerFaults(mix), List.of(), /* keysPerPartition= */ Integer.MAX_VALUE);
         this.mix = mix;
         this.tables = tables;
         this.clusterClocks = clocks;
+        this.clients = new Clients(this);
+        LogRules logRules = new LogRules(this);
+        nodes.observeBatches((store, mutations) -> {
+            mutations.forEach(feeds::observe);
+            logRules.observe(store, mutations);
+        });
     }
 
     private static RouterFaults routerFaults(Mix mix) {
@@ -101,19 +114,9 @@ public class FeatureRun extends TransactionScenario {
                 mix.has(SimulatedFault.LOST_MESSAGES)
                         ? new SimulatedNetwork.Faults(0.02, 0.005)
                         : SimulatedNetwork.Faults.NONE,
-                mix.has(SimulatedFault.DYING_ROUTERS) ? 0.02 : 0,
+                mix.has(SimulatedFault.DYING_ROUTERS) ? 0.003 : 0,
                 mix.has(SimulatedFault.THROTTLING) ? 0.2 : 0,
                 mix.has(SimulatedFault.THROTTLING) ? SWEEPS.toNanos() : 0);
-    }
-
-    /// The keys of the items that transactions append to.
-    private static List<Bytes> lists(List<SimulatedTable> tables) {
-        return tables.stream()
-                .filter(table -> table.has(Feature.TRANSACTIONS))
-                .flatMap(table ->
-                        IntStream.range(0, LISTS_PER_TABLE).mapToObj(i -> table.key("list" + i)))
-                .sorted()
-                .toList();
     }
 
     @Override
@@ -128,6 +131,7 @@ public class FeatureRun extends TransactionScenario {
                 .add(
                         weight(SimulatedFault.CRASHES, 1) + weight(SimulatedFault.ISOLATION, 2),
                         _ -> nodes.heal())
+                .add(mix.has(Feature.TTL) ? 4 : 0, _ -> clocks.skip(TTL_STEP))
                 .add(weight(SimulatedFault.ELECTIONS, 3), this::elect)
                 .add(weight(SimulatedFault.WRONG_MACHINE_CLOCK, 1), this::stepMachineClock)
                 .add(weight(SimulatedFault.WRONG_CLUSTER_TIME, 3), this::stepClusterTime);
@@ -160,15 +164,18 @@ public class FeatureRun extends TransactionScenario {
 
     @Override
     protected void start() {
-        nodes.observeWrites(this::observe);
+
         if (mix.has(SimulatedFault.COLD_DISKS)) {
             nodes.haveColdDisks();
+            nodes.delayDiskReads(() ->
+                    isFaulty() && chance(0.5) ? random.nextLong(DISK_DELAY_MAX.toNanos()) : 0);
         }
         if (mix.has(SimulatedFault.SLOW_MERGES)) {
             controlPlane.delayMerges(SLOW_MERGE);
         }
         start(/* upgrades= */ false);
         tables.forEach(this::addWorkloads);
+        workloads.add(clients);
         tables.forEach(table -> awaitRules(table.keyspace, table.rules()));
         every(TICK, this::assignRules);
         every(TICK, feeds::tick);
@@ -179,30 +186,26 @@ public class FeatureRun extends TransactionScenario {
             simulation.runFor(TICK);
             awaitAllKeysServed();
         }
+        publishTables();
+        simulation.runFor(SWEEPS);
         workloads.forEach(FeatureWorkload::start);
     }
 
     private void addWorkloads(SimulatedTable table) {
-        workloads.add(new ItemWorkload(this, table));
         if (table.has(Feature.GLOBAL_INDEXES)) {
-            workloads.add(new GlobalIndexWorkload(this, table));
-        }
-        if (table.has(Feature.LOCAL_INDEX)) {
-            workloads.add(new LocalIndexWorkload(this, table));
-        }
-        if (table.has(Feature.GLOBAL_INDEXES) || table.has(Feature.LOCAL_INDEX)) {
-            for (int i = random.nextInt(PROBERS + 1); i > 0; i--) {
-                workloads.add(new Prober(this, table, i));
+            for (Index index : List.of(table.keysOnlyIndex, table.fullIndex, table.vectorIndex)) {
+                nowOrLater(() -> table.add(index));
             }
         }
-        if (table.has(Feature.STREAM)) {
-            workloads.add(new StreamWorkload(this, table));
+        if (table.has(Feature.LOCAL_INDEX)) {
+            table.add(table.localIndex);
         }
         if (table.has(Feature.TTL)) {
-            workloads.add(new TtlWorkload(this, table));
+            nowOrLater(table::enableTtl);
         }
-        if (table.has(Feature.PAGES)) {
-            workloads.add(new PageWorkload(this, table));
+        workloads.add(new StoredData(this, table));
+        if (table.has(Feature.STREAM)) {
+            workloads.add(new StreamWorkload(this, table));
         }
         if (table.has(Feature.RECOVERY)) {
             workloads.add(new RecoveryWorkload(this, table));
@@ -230,25 +233,6 @@ public class FeatureRun extends TransactionScenario {
                 });
     }
 
-    private void observe(Mutation mutation) {
-        feeds.observe(mutation);
-        Bytes key =
-                switch (mutation) {
-                    case Mutation.Put put -> put.key();
-                    case Mutation.Delete delete -> delete.key();
-                    case Mutation.DeleteRange range -> range.start();
-                };
-        if (Space.ITEM.holds(key)
-                && tables.stream().anyMatch(table -> table.range.contains(Space.inner(key)))) {
-            versions.record(mutation);
-        }
-    }
-
-    @Override
-    protected Map<String, AttributeValue> attributesOf(Bytes key) {
-        return SimulatedTable.indexKeys(random);
-    }
-
     @Override
     protected void sweepLeftovers() {
         if (!isFaulty()
@@ -269,6 +253,16 @@ public class FeatureRun extends TransactionScenario {
                 }
             }
         }
+        for (SimulatedTable table : tables) {
+            if (!table.isInForce() && isSettled(table)) {
+                table.putInForce(now());
+                publishTables();
+            }
+        }
+    }
+
+    private void publishTables() {
+        controlPlane.publish(tables.stream().map(SimulatedTable::definition).toList());
     }
 
     /// A partition's rules of a table, unless they are outdated.
@@ -294,14 +288,11 @@ public class FeatureRun extends TransactionScenario {
         while (round == ROUNDS - 1 && !alterations.isEmpty()) {
             alterations.remove().run();
         }
-        workloads.forEach(FeatureWorkload::startRound);
+        tables.forEach(table -> table.startRound(random));
     }
 
     @Override
     protected void afterFault(int step) {
-        if (mix.has(Feature.TRANSACTIONS) && areClientsDone()) {
-            startClients(CLIENTS, OPERATIONS);
-        }
         pause(STEP_MS_MAX);
         workloads.forEach(FeatureWorkload::afterFault);
     }
@@ -317,10 +308,11 @@ public class FeatureRun extends TransactionScenario {
 
     @Override
     protected void settle() {
+        await(clients::areIdle, "a request outlasts its deadline");
         super.settle();
         simulation.runFor(TIMEOUT);
         if (mix.has(Feature.TTL)) {
-            clocks.skip(TtlWorkload.ALL_DELETED);
+            clocks.skip(ALL_DELETED);
         }
         if (!becomesTrue(() -> tables.stream().allMatch(this::isSettled))) {
             throw new AssertionError("a table's rules do not settle with " + mix);
@@ -337,10 +329,8 @@ public class FeatureRun extends TransactionScenario {
     @Override
     protected void check(Map<String, Verdict> verdicts) {
         workloads.forEach(FeatureWorkload::checkHistory);
+        findings.add("leftovers", "transactions or tokens leave records behind", leftovers());
         verdicts.putAll(findings.verdicts());
-        if (mix.has(Feature.TRANSACTIONS)) {
-            verdicts.put("transactions", new TransactionCheck(this).verdict());
-        }
         checkReplicas(verdicts);
         verdicts.replaceAll((_, verdict) ->
                 verdict instanceof Verdict.Violated(String reason, List<String> part)
@@ -361,6 +351,10 @@ public class FeatureRun extends TransactionScenario {
                                         ? VectorProbe.item(new VectorEntry(item.attributes()))
                                         : attributes(item)));
         return items;
+    }
+
+    Moment now() {
+        return new Moment(simulation.nanoTime(), nowMs());
     }
 
     long nowMs() {

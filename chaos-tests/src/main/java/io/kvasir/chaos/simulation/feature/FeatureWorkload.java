@@ -1,11 +1,9 @@
 package io.kvasir.chaos.simulation.feature;
 
-/// The clients and checkers of one feature of one table. They report to the run's [RunFindings].
+/// Clients or checkers that take part in a run. They report to the run's [RunFindings].
 interface FeatureWorkload {
     /// Starts the clients, which write only while faults are injected.
     default void start() {}
-
-    default void startRound() {}
 
     /// Runs between two faults. May run the simulation.
     default void afterFault() {}

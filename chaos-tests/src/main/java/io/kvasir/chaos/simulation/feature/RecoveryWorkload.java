@@ -69,7 +69,7 @@ final class RecoveryWorkload implements FeatureWorkload {
     RecoveryWorkload(FeatureRun run, SimulatedTable table) {
         this.run = run;
         this.table = table;
-        String name = "table-" + table.number;
+        String name = table.name.value();
         definition =
                 Table.newBuilder()
                         .setName(name)
@@ -139,7 +139,7 @@ final class RecoveryWorkload implements FeatureWorkload {
         if (!isEnabled()) {
             return;
         }
-        List<Long> writes = run.versions.all(table.range);
+        List<Long> writes = run.history.versions(table.range);
         long last = writes.isEmpty() ? 1 : writes.getLast();
         TableArchive archive = new TableArchive(store, definition.getId());
         if (!run.becomesTrue(() -> workAndReach(archive, last))) {
@@ -182,8 +182,7 @@ final class RecoveryWorkload implements FeatureWorkload {
     @Override
     public void checkHistory() {
         for (Restored each : restores) {
-            var difference =
-                    Maps.difference(each.items, run.versions.at(table.range, each.version));
+            var difference = Maps.difference(each.items, run.history.at(table.range, each.version));
             run.findings.add(
                     CHECKER,
                     "a restore differs from the history at " + Versions.instant(each.version),

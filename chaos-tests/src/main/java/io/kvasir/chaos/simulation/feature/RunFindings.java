@@ -4,6 +4,7 @@ import io.kvasir.testkit.checker.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 
 /// The verdicts of a run's checkers, added up over its tables and rounds.
 final class RunFindings {
@@ -23,6 +24,16 @@ final class RunFindings {
                 differences.isEmpty()
                         ? new Verdict.Holds(1)
                         : new Verdict.Violated(violation, differences));
+    }
+
+    /// Records one check, whose evidence is needed only if it fails.
+    void require(String checker, boolean holds, String violation, Supplier<List<?>> evidence) {
+        add(
+                checker,
+                holds
+                        ? new Verdict.Holds(1)
+                        : new Verdict.Violated(
+                                violation, evidence.get().stream().map(String::valueOf).toList()));
     }
 
     private static Verdict sum(Verdict first, Verdict next) {

@@ -17,7 +17,7 @@ enum SimulatedFault {
     WRONG_MACHINE_CLOCK,
     /// The cluster time of one node or of all steps ahead or back, and versions follow it.
     WRONG_CLUSTER_TIME,
-    /// No stored data is in memory.
+    /// No stored data is in memory, and reads wait for the disk.
     COLD_DISKS,
     /// A merge takes long enough for writes, checkpoints and other faults to fall into it.
     SLOW_MERGES,

@@ -1,6 +1,8 @@
 package io.kvasir.chaos.simulation.feature;
 
+import io.grpc.Deadline;
 import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.capacity.ReadMode;
 import io.kvasir.model.item.AttributeValue;
@@ -13,46 +15,44 @@ import io.kvasir.model.vector.VectorDefinition;
 import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.VectorCodec;
-import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.VectorSearch;
+import io.kvasir.routing.execute.Execution;
+import io.kvasir.routing.execute.index.BarrierRounds;
+import io.kvasir.routing.execute.index.IndexBarrier;
 import io.kvasir.routing.execute.page.RangeReads;
 import io.kvasir.routing.execute.page.RangeScan;
-import io.kvasir.routing.execute.page.SearchSlices;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.testkit.reference.ReferenceSearch;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/// One search of a vector index in small slices. Its condition selects the items of one [Prober],
-/// whose states are known.
+/// One strong search of a vector index, in small slices.
 final class VectorProbe {
     static final VectorDefinition DEFINITION =
             new VectorDefinition("e", 3, DistanceFunction.EUCLIDEAN, List.of());
     private static final int TOP_MAX = 5;
     private static final int SLICE_MAX = 30;
 
-    private final List<Item> items;
+    private final SimulatedTable table;
     private final float[] query;
     private final int topK;
     private final RangeScan scan;
     private final VectorSearch search;
 
-    /// @param known the items by name; empty means deleted
-    VectorProbe(Index index, Map<String, Optional<Item>> known, RandomGenerator random) {
-        this.items = known.values().stream().flatMap(Optional::stream).toList();
+    VectorProbe(SimulatedTable table, RandomGenerator random) {
+        this.table = table;
         this.query = vector(random, DEFINITION.dimensions());
         this.topK = 1 + random.nextInt(TOP_MAX);
         this.scan =
                 new RangeScan(
-                        GlobalKey.keyspaceRange(index.keyspace()),
+                        GlobalKey.keyspaceRange(table.vectorIndex.keyspace()),
                         false,
                         1 + random.nextInt(SLICE_MAX),
                         Limits.PAGE_BYTES_MAX,
-                        Optional.of(anyOf(known.keySet())),
+                        Optional.empty(),
                         Optional.empty(),
                         false,
                         ReadOptions.STRONG);
@@ -64,21 +64,10 @@ final class VectorProbe {
                         .build();
     }
 
-    private static Expression anyOf(Set<String> names) {
-        Expression.Builder condition = Expression.newBuilder();
-        for (String name : names) {
-            condition.putValues(
-                    ":k" + condition.getValuesCount(), ItemCodec.toWire(AttributeValue.of(name)));
-        }
-        return condition
-                .setText("k IN (" + String.join(", ", condition.getValuesMap().keySet()) + ")")
-                .build();
-    }
-
     /// Gives most items a vector, some of them one of the wrong length.
     static Item withVector(Item item, RandomGenerator random) {
-        int kind = random.nextInt(10);
-        return kind == 0
+        int kind = random.nextInt(30);
+        return kind > 26
                 ? item
                 : item.with(
                         DEFINITION.attribute(),
@@ -100,19 +89,39 @@ final class VectorProbe {
                 .with(DEFINITION.attribute(), AttributeValue.ofVector(entry.vector().components()));
     }
 
-    /// @param done receives the differences from the reference
-    void search(SimulatedRouter router, Consumer<List<String>> done, Runnable failed) {
-        router.call(
-                deadline -> new RangeReads(router.core.execution()).search(scan, search, deadline),
-                slices -> done.accept(differences(slices)),
-                failed);
+    CompletableFuture<List<ReferenceSearch.Match>> search(
+            SimulatedRouter router, Deadline deadline) {
+        Index index = table.vectorIndex;
+        Execution execution = router.core.execution();
+        return new BarrierRounds(execution)
+                .pass(
+                        new IndexBarrier(
+                                index.name(), index.keyspace(), table.range, Optional.empty()),
+                        deadline)
+                .thenCompose(_ -> new RangeReads(execution).search(scan, search, deadline))
+                .thenApply(slices ->
+                        slices.reply(ReadMode.STRONG).matches().stream()
+                                .map(match ->
+                                        new ReferenceSearch.Match(
+                                                match.item().item(), match.score()))
+                                .toList());
     }
 
-    private List<String> differences(SearchSlices slices) {
-        List<ReferenceSearch.Match> found =
-                slices.reply(ReadMode.STRONG).matches().stream()
-                        .map(match -> new ReferenceSearch.Match(match.item().item(), match.score()))
-                        .toList();
+    /// Compares a result with the reference. An item that changed or expired during the search may
+    /// rank by any of its states, or not at all.
+    List<String> differences(
+            ItemHistory history, Window window, List<ReferenceSearch.Match> found) {
+        List<Item> returned = found.stream().map(ReferenceSearch.Match::item).toList();
+        List<Item> items = new ArrayList<>();
+        for (Bytes key : history.keys(table.range)) {
+            List<Optional<Item>> views = history.views(key, window);
+            views.stream()
+                    .flatMap(Optional::stream)
+                    .filter(item ->
+                            views.size() == 1
+                                    || returned.contains(item.without(DEFINITION.attribute())))
+                    .forEach(items::add);
+        }
         return new ReferenceSearch(DEFINITION, query).differences(items, topK, found);
     }
 }

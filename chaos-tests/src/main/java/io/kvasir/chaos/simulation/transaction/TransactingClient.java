@@ -171,11 +171,6 @@ final class TransactingClient {
                         .putValues(
                                 ":none", ItemCodec.toWire(new AttributeValue.ListValue(List.of())))
                         .putValues(":new", ItemCodec.toWire(added));
-        scenario.attributesOf(key)
-                .forEach((name, set) ->
-                        expression
-                                .setText("%s, %s = :%2$s".formatted(expression.getText(), name))
-                                .putValues(":" + name, ItemCodec.toWire(set)));
         WriteOperation.Builder operation =
                 WriteOperation.newBuilder()
                         .setKey(ItemCodec.toWire(key))

@@ -45,14 +45,9 @@ public record TransactionCheck(TransactionScenario scenario) {
                     "items of a transaction have several versions",
                     scenario.versions.inconsistent());
         }
-        long locks = scenario.locks();
-        long unfinished = scenario.unfinished();
-        long tokens = scenario.expiredTokens();
-        if (locks + unfinished + tokens > 0) {
-            return new Verdict.Violated(
-                    "left behind: %d locks, %d unfinished records, %d expired records"
-                            .formatted(locks, unfinished, tokens),
-                    List.of());
+        List<String> leftovers = scenario.leftovers();
+        if (!leftovers.isEmpty()) {
+            return new Verdict.Violated("left behind: " + leftovers.getFirst(), List.of());
         }
         return new Serializability().check(History.ofTransactions(withFinalRead(lists)));
     }

@@ -11,7 +11,6 @@ import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
-import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.partition.maintenance.Maintenance;
@@ -155,9 +154,9 @@ public abstract class TransactionScenario extends ClusterScenario {
         nodes.sweep(Sweeps::sweepChanges);
     }
 
-    /// The attributes that a client's write sets, besides appending to the item's list.
-    protected Map<String, AttributeValue> attributesOf(Bytes key) {
-        return Map.of();
+    /// A router that gets current maps. It may have died.
+    public final SimulatedRouter anyRouter() {
+        return any(routers);
     }
 
     private SimulatedRouter newRouter() {
@@ -196,6 +195,18 @@ public abstract class TransactionScenario extends ClusterScenario {
         } while (simulation.nanoTime() < until
                 && !(network.isIdle() && controlPlane.isWhole() && locks() + unfinished() == 0));
         awaitAllKeysServed();
+    }
+
+    /// What finished transactions and expired tokens have left behind. Lets the tokens expire.
+    protected final List<String> leftovers() {
+        long locks = locks();
+        long unfinished = unfinished();
+        long tokens = expiredTokens();
+        return locks + unfinished + tokens == 0
+                ? List.of()
+                : List.of(
+                        "%d locks, %d unfinished records, %d expired records"
+                                .formatted(locks, unfinished, tokens));
     }
 
     final long locks() {
@@ -247,7 +258,7 @@ public abstract class TransactionScenario extends ClusterScenario {
 
     protected final void startClients(int count, int operations) {
         for (int i = 0; i < count; i++) {
-            addClient(() -> any(routers), operations).next();
+            addClient(this::anyRouter, operations).next();
         }
     }
 

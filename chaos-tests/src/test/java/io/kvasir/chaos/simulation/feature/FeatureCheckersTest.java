@@ -13,6 +13,9 @@ import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
+import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
+import io.kvasir.routing.execute.call.LockSettler.Settlement;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.Test;
 /// Each test breaks the cluster in one way, which a checker must detect.
 class FeatureCheckersTest {
     private static final Seed SEED = new Seed(1);
+    private static final Mix WITH_LINGERING_LOCKS =
+            new Mix(List.of(Set.of(Feature.TRANSACTIONS)), Set.of(SimulatedFault.THROTTLING));
 
     @Test
     void detectsItemThatTheStreamAndTheLocalIndexMissed() {
@@ -36,7 +41,7 @@ class FeatureCheckersTest {
                         awaitAllKeysServed();
                         for (int i = 0; i < 200; i++) {
                             String name = "early" + i;
-                            Item item = SimulatedTable.item(name, random);
+                            Item item = tables.getFirst().item(name, random);
                             submit(plainWrite(tables.getFirst().key(name), put(item)), _ -> {});
                             pause(20);
                         }
@@ -59,7 +64,6 @@ class FeatureCheckersTest {
                     @Override
                     protected void startRound(int round) {
                         super.startRound(round);
-                        new Prober(this, tables.getFirst(), 10 + round).start();
                         for (String node : nodes.names) {
                             nodes.readIndexBy(
                                     node, (_, _, _) -> CompletableFuture.completedFuture(true));
@@ -68,6 +72,92 @@ class FeatureCheckersTest {
                 };
 
         assertThat(violated(run)).contains("index-reads", "vector-search");
+    }
+
+    @Test
+    void detectsDeletionOfLockedItem() {
+        FeatureRun run =
+                new FeatureRun(SEED, WITH_LINGERING_LOCKS) {
+                    @Override
+                    protected void afterFault(int step) {
+                        super.afterFault(step);
+                        for (Replica leader : controlPlane.serving()) {
+                            List<Mutation> deletions =
+                                    records(leader, Space.TXN.range(leader.state().range()))
+                                            .keySet()
+                                            .stream()
+                                            .<Mutation>map(lock ->
+                                                    new Mutation.Delete(
+                                                            Space.ITEM.key(Space.inner(lock))))
+                                            .toList();
+                            var _ =
+                                    leader.proposer()
+                                            .submit(SystemCommand.expiring((_, _, _) -> deletions));
+                        }
+                    }
+                };
+
+        assertThat(run.run().verdicts().get("log-rules").toString())
+                .containsAnyOf("a locked item is changed", "a lock outlasts its change");
+    }
+
+    @Test
+    void detectsStrongReadsThatIgnoreLocks() {
+        FeatureRun run =
+                new FeatureRun(SEED, WITH_LINGERING_LOCKS) {
+                    @Override
+                    protected void afterFault(int step) {
+                        anyRouter()
+                                .core
+                                .execution()
+                                .settleLocksWith((_, _) ->
+                                        CompletableFuture.completedFuture(Settlement.HIDE_NOTHING));
+                        super.afterFault(step);
+                    }
+                };
+
+        assertThat(violated(run)).containsExactlyInAnyOrder("gets", "pages", "snapshots");
+    }
+
+    @Test
+    void detectsWriteThatNoClientSent() {
+        FeatureRun run =
+                new FeatureRun(SEED, mix()) {
+                    @Override
+                    protected void startRound(int round) {
+                        super.startRound(round);
+                        SimulatedTable table = tables.getFirst();
+                        String name = table.anyItem(random);
+                        submit(plainWrite(table.key(name), put(table.item(name, random))), _ -> {});
+                    }
+                };
+
+        assertThat(violated(run)).containsExactly("writes");
+    }
+
+    @Test
+    void detectsAcknowledgedWriteWithoutEffect() {
+        FeatureRun run =
+                new FeatureRun(SEED, mix()) {
+                    @Override
+                    protected void startRound(int round) {
+                        super.startRound(round);
+                        SimulatedTable table = tables.getFirst();
+                        Write lost =
+                                Write.random(
+                                        this,
+                                        table,
+                                        table.anyItem(random),
+                                        Write.Kind.PUT,
+                                        0,
+                                        false);
+                        clients.writes.add(
+                                clients.writes.call(
+                                        lost, now(), WriteCheck.Outcome.SUCCEEDED, _ -> true));
+                    }
+                };
+
+        assertThat(violated(run)).containsExactly("writes");
     }
 
     @Test
@@ -139,7 +229,7 @@ class FeatureCheckersTest {
                 };
 
         assertThat(violated(new FeatureRun(trusting, mix(Feature.TTL))))
-                .contains("expiry", "version-times");
+                .contains("gets", "writes", "version-times");
     }
 
     private static Mix mix(Feature... features) {

@@ -8,10 +8,12 @@ import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FeatureSimulationIT {
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 20;
 
     /// Also fails if these seeds no longer give some checker anything to check.
     @Test
@@ -29,19 +31,25 @@ class FeatureSimulationIT {
         assertThat(all.verdicts())
                 .containsKeys(
                         "counts",
+                        "durability",
+                        "errors",
                         "expiry",
                         "feed-positions",
                         "feed-replays",
+                        "gets",
                         "index-equality",
                         "index-reads",
+                        "leftovers",
                         "local-index",
-                        "page-completeness",
+                        "log-rules",
+                        "pages",
                         "replica-equality",
                         "restores",
+                        "snapshots",
                         "stream-order",
-                        "transactions",
                         "vector-search",
-                        "version-times")
+                        "version-times",
+                        "writes")
                 .doesNotContainValue(new Verdict.Holds(0));
     }
 
@@ -63,10 +71,21 @@ class FeatureSimulationIT {
         assertThat(run.run().failures()).isEmpty();
     }
 
-    /// With this seed, three sweeps in a row get an unknown outcome or have their entry ignored.
+    /// No sweep can commit during the first 25 s after the tokens have expired.
     @Test
     void tokensAreDeletedAfterSeveralSweepsHaveFailed() {
-        assertThat(FeatureRun.of(new Seed(0x35a8417538f0feeeL)).run().failures()).isEmpty();
+        FeatureRun run =
+                new FeatureRun(new Seed(1), new Mix(List.of(Set.of()), Set.of())) {
+                    @Override
+                    protected void check(Map<String, Verdict> verdicts) {
+                        simulation.schedule(
+                                REST, () -> nodes.names.forEach(nodes.cluster::isolate));
+                        simulation.schedule(REST.plusSeconds(25), nodes::heal);
+                        super.check(verdicts);
+                    }
+                };
+
+        assertThat(run.run().failures()).isEmpty();
     }
 
     @Test

@@ -69,7 +69,7 @@ class IndexLoadIT {
     }
 
     private List<String> differences(Predicate<Bytes> selected) {
-        return GlobalIndexWorkload.differences(run, run.table, index, selected);
+        return new StoredData(run, run.table).differences(index, selected);
     }
 
     /// The backfill's smallest share of the time is a quarter.

@@ -35,7 +35,7 @@ final class QuietTable extends FeatureRun {
     void write(int number, int paddingChars) {
         String name = "item" + number;
         Item item =
-                SimulatedTable.item(name, random)
+                table.item(name, random)
                         .with("padding", AttributeValue.of("x".repeat(paddingChars)));
         submit(
                 plainWrite(table.key(name), put(item)),
