@@ -201,7 +201,10 @@ public class FeatureRun extends TransactionScenario {
             table.add(table.localIndex);
         }
         if (table.has(Feature.TTL)) {
-            nowOrLater(table::enableTtl);
+            nowOrLater(() -> {
+                table.enableTtl();
+                feeds.expectBackfill(table);
+            });
         }
         workloads.add(new StoredData(this, table));
         if (table.has(Feature.STREAM)) {

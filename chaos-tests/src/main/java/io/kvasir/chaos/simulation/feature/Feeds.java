@@ -134,6 +134,11 @@ final class Feeds {
         rested.put(index.keyspace(), new Rested(table.keyspace, index, run.nowMs()));
     }
 
+    /// Notes that a table's indexes may be backfilled again before the next rest.
+    void expectBackfill(SimulatedTable table) {
+        rested.values().removeIf(each -> each.table.equals(table.keyspace));
+    }
+
     /// A merged partition has one position, so it repeats one side's changes that are later than
     /// the other's first undelivered one. With wrong clocks, these can be older than the rest.
     private void checkReplay(FeedStep step) {
