@@ -84,8 +84,14 @@ public final class DurableFiles {
                 int written = channel.write(content.slice(content.position(), bytes));
                 content.position(content.position() + written);
             }
-            channel.force(true);
+            sync(file, channel);
         }
+    }
+
+    private static void sync(Path path, FileChannel channel) throws IOException {
+        DiskProbe.SYNCING.reached(path);
+        channel.force(true);
+        DiskProbe.SYNCED.reached(path);
     }
 
     /// Durably renames a file whose content is already durable, replacing the target.
@@ -99,11 +105,9 @@ public final class DurableFiles {
     /// directory.
     public static void syncDirectory(Path directory) throws IOException {
         if (isPosix(directory)) {
-            DiskProbe.SYNCING.reached(directory);
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
+                sync(directory, channel);
             }
-            DiskProbe.SYNCED.reached(directory);
         }
     }
 

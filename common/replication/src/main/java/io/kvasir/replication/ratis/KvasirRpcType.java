@@ -16,6 +16,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.util.CodeInjectionForTesting;
 
 /// Ratis's gRPC transport with Kvasir's log appender, which observes follower responses, and
 /// Kvasir's channels. Ratis instantiates it by class name.
@@ -47,13 +48,19 @@ public final class KvasirRpcType implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
+            PeerChannels channels = parameters.getNonNull(CHANNELS, PeerChannels.class);
+            GrpcServices.Customizer guard = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+            GrpcServices.Customizer tapped =
+                    (plain, types) -> {
+                        var builder = guard.customize(plain, types);
+                        CodeInjectionForTesting.execute(
+                                PeerChannels.SERVING, channels, null, builder);
+                        return builder;
+                    };
             return new ElectionCalls(
                     server,
-                    GrpcServicesImpl.newBuilder()
-                            .setServer(server)
-                            .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
-                            .build(),
-                    parameters.getNonNull(CHANNELS, PeerChannels.class));
+                    GrpcServicesImpl.newBuilder().setServer(server).setCustomizer(tapped).build(),
+                    channels);
         }
 
         @Override

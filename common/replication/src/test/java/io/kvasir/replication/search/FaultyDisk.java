@@ -4,13 +4,9 @@ import io.kvasir.files.DiskProbe;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.replication.LocalDisk;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -19,14 +15,14 @@ import java.util.stream.Stream;
 /// The disk of one server, which sees each step of each durable write.
 ///
 /// A crash fails that step and all later ones, so the directory stays as the crash found it. A
-/// power cut also loses part of what was appended to logs without a sync.
+/// power cut also undoes part of what the [PageCache] has not synced.
 final class FaultyDisk implements LocalDisk {
-    private static final String OPEN_SEGMENT = "log_inprogress_";
+    /// Stands for the node's store, which is not on this disk but fails with it.
+    static final String STORE = "store";
 
     private final Path directory;
     private final Runnable crash;
-    private final Map<Path, Long> syncingBytes = new ConcurrentHashMap<>();
-    private final Map<Path, Long> syncedBytes = new ConcurrentHashMap<>();
+    private final PageCache cache;
 
     /// The steps until a planned crash; negative if none is planned.
     private final AtomicInteger countdown = new AtomicInteger(-1);
@@ -42,7 +38,8 @@ final class FaultyDisk implements LocalDisk {
     volatile boolean rejectsWrites;
     volatile int syncMillisMax;
 
-    FaultyDisk(Path directory, Runnable crash) {
+    FaultyDisk(Path directory, PageCache cache, Runnable crash) {
+        this.cache = cache;
         this.directory = directory;
         this.crash = crash;
     }
@@ -51,6 +48,12 @@ final class FaultyDisk implements LocalDisk {
     void crashAfter(String part, int steps) {
         trigger = part;
         counted = null;
+        countdown.set(steps);
+    }
+
+    /// Plans a crash after some steps of a thread.
+    void crashAfter(Thread thread, int steps) {
+        counted = thread;
         countdown.set(steps);
     }
 
@@ -89,25 +92,8 @@ final class FaultyDisk implements LocalDisk {
         if (crashed) {
             throw new Injected("the server has crashed");
         }
-        if (file.getFileName().toString().startsWith(OPEN_SEGMENT) && Files.exists(file)) {
-            track(step, file.toAbsolutePath());
-        }
-    }
-
-    private void track(DiskProbe step, Path segment) {
-        long bytes = segment.toFile().length();
-        switch (step) {
-            case SYNCING -> syncingBytes.put(segment, bytes);
-            case SYNCED -> syncedBytes.put(segment, syncingBytes.getOrDefault(segment, 0L));
-            case CHANGING -> {
-                if (Files.exists(segment.resolveSibling("new-" + segment.getFileName()))) {
-                    // A synced copy replaces it.
-                    syncedBytes.remove(segment);
-                } else {
-                    // What a server finds when it starts is durable.
-                    syncedBytes.merge(segment, bytes, Math::min);
-                }
-            }
+        if (!file.endsWith(STORE)) {
+            cache.reached(step, file);
         }
     }
 
@@ -115,28 +101,20 @@ final class FaultyDisk implements LocalDisk {
     ///
     /// @param power whether the crash was a power cut
     void recover(boolean power) throws IOException {
+        if (power) {
+            Journal.count("power cuts");
+            cache.cutPower(directory);
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
                 if (file.endsWith("in_use.lock")) {
                     // The end of a process releases its locks, also those of a failed start.
                     Files.delete(file);
-                } else if (power && syncedBytes.containsKey(file)) {
-                    loseUnsynced(file, syncedBytes.get(file));
                 }
             }
         }
         if (ThreadLocalRandom.current().nextInt(3) > 0) {
             rejectsWrites = false;
-        }
-        syncedBytes.clear();
-        syncingBytes.clear();
-    }
-
-    private static void loseUnsynced(Path segment, long synced) throws IOException {
-        try (var channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            if (channel.size() > synced) {
-                channel.truncate(ThreadLocalRandom.current().nextLong(synced, channel.size()));
-            }
         }
     }
 

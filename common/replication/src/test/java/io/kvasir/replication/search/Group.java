@@ -1,7 +1,6 @@
 package io.kvasir.replication.search;
 
 import io.kvasir.model.partition.ReplicaId;
-import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
@@ -15,15 +14,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.ratis.server.RaftConfiguration;
 
 /// One Raft group of a trial, with its clients. They call every replica that believes that it
 /// leads, so a deposed leader gets every chance to acknowledge a write or serve a stale read.
 final class Group {
     final GroupId id;
     final Ledger ledger;
+    final Rules rules;
     final Journal journal;
 
     /// The probability of writes at each step. A group without writes shows lost wake-ups.
@@ -46,6 +47,7 @@ final class Group {
         this.servers = servers;
         this.journal = journal;
         this.ledger = new Ledger(id, journal);
+        this.rules = new Rules(id, journal);
     }
 
     /// Forms the group with one member or three. Like the child of a split, it may begin with a
@@ -63,6 +65,9 @@ final class Group {
                 seeded
                         ? new Replica.State(new LogPosition(1, 1 + random.nextInt(50)), 7)
                         : Replica.State.EMPTY;
+        Set<String> voters =
+                members.stream().map(each -> each.replica().toString()).collect(Collectors.toSet());
+        rules.formed(new Voters(voters, Set.of()), seed.position());
         for (int i = 0; i < count; i++) {
             boolean late = seeded && i == 2 && random.nextBoolean();
             initial.get(i)
@@ -124,53 +129,19 @@ final class Group {
                             if (leader.isAlive()) {
                                 Journal.count("writes: " + result.getClass().getSimpleName());
                                 ledger.ended(write, result);
-                                if (result instanceof AppendResult.Committed(var position, _)) {
-                                    requireSyncedByQuorum(leader, position.index());
-                                }
                             }
                         });
     }
 
-    /// Nothing is acknowledged before a quorum has it on disk. Without this check, a violation
-    /// would show only if the right machines lost power in the next few milliseconds.
-    private void requireSyncedByQuorum(Replica leader, long index) {
-        Optional<RaftConfiguration> configuration =
-                leader.division()
-                        .map(each -> each.getRaftConf())
-                        // A later configuration need not be the one that has committed the entry.
-                        .filter(each -> each.getLogEntryIndex() < index);
-        if (configuration.isPresent()) {
-            Set<String> voters = Ledger.Voters.of(configuration.get()).current();
-            List<ReplicaId> behind =
-                    replicas().stream()
-                            .filter(each -> voters.contains(each.id().toString()))
-                            .filter(each -> each.hasNotSynced(index))
-                            .map(Replica::id)
-                            .toList();
-            journal.require(
-                    2 * behind.size() < voters.size(),
-                    "%s: entry %d was acknowledged before %s of %s had synced it",
-                    id,
-                    index,
-                    behind,
-                    voters);
-        }
-    }
-
-    /// A read sees every entry that any replica had applied when it began.
     CompletableFuture<ReadIndexResult> read(Replica leader) {
-        long known = ledger.lastIndex();
+        long configuration =
+                leader.division().map(each -> each.getRaftConf().getLogEntryIndex()).orElse(-1L);
+        LongConsumer check = rules.reading(leader.id().toString(), configuration);
         return track("a read", leader, leader.log.readBarrier())
                 .whenComplete((result, _) -> {
                     if (result instanceof ReadIndexResult.Passed(long index) && leader.isAlive()) {
                         Journal.count("reads");
-                        journal.require(
-                                index >= known,
-                                "%s: stale read: %s passed at %d after %d",
-                                id,
-                                leader.id(),
-                                index,
-                                known);
+                        check.accept(index);
                     }
                 });
     }
@@ -202,7 +173,7 @@ final class Group {
         }
         Replica leader = leaders.getFirst();
         ReplicaStatus status = leader.log.status();
-        Optional<Ledger.Voters> voters = voters(leader).filter(each -> each.old().isEmpty());
+        Optional<Voters> voters = voters(leader).filter(each -> each.old().isEmpty());
         if (voters.isEmpty()
                 || status.appliedIndex()
                         < Math.max(ledger.lastIndex(), leader.log.lastPosition().index())) {
@@ -220,7 +191,7 @@ final class Group {
         return Optional.empty();
     }
 
-    private static Optional<Ledger.Voters> voters(Replica replica) {
-        return replica.division().map(each -> Ledger.Voters.of(each.getRaftConf()));
+    private static Optional<Voters> voters(Replica replica) {
+        return replica.division().map(each -> Voters.of(each.getRaftConf()));
     }
 }

@@ -4,49 +4,16 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftConfiguration;
 
 /// The checker of one group. It records the one history that all replicas and callers must agree
 /// on, and reports the first observation that contradicts it.
 final class Ledger {
-    /// The voters of a configuration; `old` is empty unless it is joint.
-    record Voters(Set<String> current, Set<String> old) {
-        static Voters of(RaftConfiguration configuration) {
-            return new Voters(
-                    ids(configuration.getCurrentPeers()), ids(configuration.getPreviousPeers()));
-        }
-
-        static Voters of(LogEntryProto entry) {
-            var configuration = entry.getConfigurationEntry();
-            return new Voters(
-                    names(configuration.getPeersList()), names(configuration.getOldPeersList()));
-        }
-
-        private static Set<String> ids(Collection<RaftPeer> peers) {
-            return peers.stream()
-                    .map(peer -> peer.getId().toString())
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
-
-        private static Set<String> names(Collection<RaftPeerProto> peers) {
-            return peers.stream()
-                    .map(peer -> peer.getId().toStringUtf8())
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
-    }
-
     /// @param write the id of the write; 0 for an entry of Raft's own
     /// @param hash of this entry and all earlier ones
     private record Entry(long term, long write, long hash) {}
@@ -54,11 +21,9 @@ final class Ledger {
     private final GroupId group;
     private final Journal journal;
     private final NavigableMap<Long, Entry> committed = new TreeMap<>();
-    private final NavigableMap<Long, Voters> configurations = new TreeMap<>();
     private final Map<Long, Long> indexOfWrite = new HashMap<>();
     private final Set<Long> rejected = new HashSet<>();
     private final Map<Long, ReplicaId> leaders = new HashMap<>();
-    private final Map<ReplicaId, Long> durableTerms = new HashMap<>();
 
     Ledger(GroupId group, Journal journal) {
         this.group = group;
@@ -94,28 +59,6 @@ final class Ledger {
                     "%s: write %d was rejected, but applied",
                     group,
                     write);
-        }
-    }
-
-    synchronized void configured(LogEntryProto entry) {
-        configurations.putIfAbsent(entry.getIndex(), Voters.of(entry));
-    }
-
-    /// A replica never returns to a configuration from before its state.
-    synchronized void uses(ReplicaId replica, long appliedIndex, RaftConfiguration used) {
-        var due = configurations.floorEntry(appliedIndex);
-        if (due != null
-                && used.getLogEntryIndex() < due.getKey()
-                && !Voters.of(used).equals(due.getValue())) {
-            journal.violated(
-                    "%s: earlier membership: %s has applied %d, but uses %s of index %d instead of %s"
-                            .formatted(
-                                    group,
-                                    replica,
-                                    appliedIndex,
-                                    Voters.of(used),
-                                    used.getLogEntryIndex(),
-                                    due));
         }
     }
 
@@ -169,22 +112,5 @@ final class Ledger {
                 leader,
                 term,
                 next);
-    }
-
-    /// Records a term that a replica has made durable, because it has applied an entry of it.
-    synchronized void reachedTerm(ReplicaId replica, long term) {
-        durableTerms.merge(replica, term, Math::max);
-    }
-
-    /// A replica never returns to an earlier term: not after a crash, nor after its removal.
-    synchronized void started(ReplicaId replica, long term) {
-        long before = durableTerms.getOrDefault(replica, 0L);
-        journal.require(
-                term >= before,
-                "%s: earlier term: %s starts in %d after %d",
-                group,
-                replica,
-                term,
-                before);
     }
 }

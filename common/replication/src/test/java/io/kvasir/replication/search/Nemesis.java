@@ -18,8 +18,10 @@ final class Nemesis {
         CUT_LINK,
         ISOLATE,
         SCRAMBLE_LINKS,
+        DELAY_MESSAGES,
         CRASH,
         CRASH_AT_WRITE,
+        CRASH_AFTER_PROBE,
         SLOW_DISK,
         STALLED_DISK,
         LOW_DISK,
@@ -81,11 +83,16 @@ final class Nemesis {
 
     private void inject(Fault fault, Server server) {
         server.downMillis = random.nextBoolean() ? 0 : random.nextInt(10 * timeoutMillis);
+        network.cutsQueries = random.nextBoolean();
         switch (fault) {
             case CUT_LINK ->
                     cut(server, servers.get(random.nextInt(servers.size())), random.nextBoolean());
             case ISOLATE -> isolate(server);
             case SCRAMBLE_LINKS -> scrambleLinks();
+            case DELAY_MESSAGES ->
+                    servers.stream()
+                            .filter(each -> each == server || random.nextBoolean())
+                            .forEach(this::delayMessages);
             case CRASH -> server.crash();
             case CRASH_AT_WRITE -> {
                 String part = FILES.get(random.nextInt(FILES.size()));
@@ -99,7 +106,7 @@ final class Nemesis {
             case FULL_DISK -> server.disk.rejectsWrites = true;
             case SLOW_SNAPSHOTS -> server.transferMillisMax = 10 * timeoutMillis;
             case FAILING_SNAPSHOTS -> server.transfersFail = true;
-            case PAUSE_AT_PROBE -> {}
+            case CRASH_AFTER_PROBE, PAUSE_AT_PROBE -> {}
         }
     }
 
@@ -108,6 +115,21 @@ final class Nemesis {
         if (both) {
             network.set(to.number, from.number, link());
         }
+    }
+
+    /// Delays half of the kinds of messages, so that the others overtake them: a deposed leader may
+    /// get responses to its term queries, but no vote request and no append. Either all messages of
+    /// those kinds are late, or only a few stragglers.
+    private void delayMessages(Server server) {
+        int kinds = random.nextInt();
+        int oneIn = List.of(1, 1, 5, 30).get(random.nextInt(4));
+        int millisMax = List.of(5, timeoutMillis, 5 * timeoutMillis).get(random.nextInt(3));
+        server.delayMillis =
+                kind -> {
+                    RandomGenerator own = ThreadLocalRandom.current();
+                    boolean chosen = Integer.bitCount(kind.hashCode() & kinds) % 2 == 0;
+                    return chosen && own.nextInt(oneIn) == 0 ? own.nextInt(millisMax) : 0;
+                };
     }
 
     /// Stalls everything that the server receives, or sends, or both.
@@ -150,14 +172,19 @@ final class Nemesis {
         };
     }
 
-    /// Counts a probe, and sometimes pauses its thread. During a long pause the links change, so
-    /// that the thread resumes in a different world.
+    /// Counts a probe, and sometimes crashes its server in the next writes, or pauses its thread.
+    /// During a long pause the links change, so that the thread resumes in a different world.
     void reached(Probe probe) {
         Journal.count(probe.name());
+        RandomGenerator own = ThreadLocalRandom.current();
+        if (faults.contains(Fault.CRASH_AFTER_PROBE)
+                && probe != Probe.APPEND_ADMITTED
+                && own.nextInt(probe == Probe.CONFIGURATION_APPENDED ? 50 : 3) == 0) {
+            crashSoonIfActive(own.nextInt(10));
+        }
         if (!active || !faults.contains(Fault.PAUSE_AT_PROBE)) {
             return;
         }
-        RandomGenerator own = ThreadLocalRandom.current();
         long due = nextPauseNanos.get();
         long next =
                 System.nanoTime() + Duration.ofMillis(own.nextInt(10 * timeoutMillis)).toNanos();
@@ -167,6 +194,13 @@ final class Nemesis {
             LockSupport.parkNanos(Duration.ofMillis(own.nextInt(4 * timeoutMillis)).toNanos());
         } else if (own.nextInt(probe == Probe.APPEND_ADMITTED ? 200 : 3) == 0) {
             LockSupport.parkNanos(Duration.ofMillis(own.nextInt(10)).toNanos());
+        }
+    }
+
+    /// The thread writes only to its own server's disk, so no other crashes.
+    private synchronized void crashSoonIfActive(int steps) {
+        if (active) {
+            servers.forEach(each -> each.disk.crashAfter(Thread.currentThread(), steps));
         }
     }
 

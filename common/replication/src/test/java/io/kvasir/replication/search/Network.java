@@ -66,11 +66,17 @@ final class Network implements AutoCloseable {
 
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
+    /// Term queries have their own connections, which may survive when the others stall. A deposed
+    /// leader then still reaches followers that have elected its successor.
+    volatile boolean cutsQueries;
+
     Network() {
         CodeInjectionForTesting.put(
                 ReadIndexQueries.QUERYING,
                 (from, to, _) ->
-                        isCut(number(from), number(to)) || isCut(number(to), number(from)));
+                        cutsQueries
+                                && (isCut(number(from), number(to))
+                                        || isCut(number(to), number(from))));
     }
 
     private static int number(Object peer) {

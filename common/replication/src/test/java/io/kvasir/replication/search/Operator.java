@@ -136,12 +136,13 @@ final class Operator {
 
     private void transfer(Server to) throws InterruptedException {
         if (!to.member.replica().equals(leader.id())) {
-            MembershipResult result =
-                    await(
-                            group.track(
-                                    "a transfer",
-                                    leader,
-                                    leader.log.transferLeadership(to.member.replica())));
+            var transfer = leader.log.transferLeadership(to.member.replica());
+            // The leader is deposed for a moment before it knows, which few other reads would meet.
+            for (int i = random.nextInt(50); i > 0 && !transfer.isDone(); i--) {
+                var _ = group.read(leader);
+                Thread.sleep(1);
+            }
+            MembershipResult result = await(group.track("a transfer", leader, transfer));
             group.journal.event(
                     "transfers", group.id + " to " + to.member.replica() + " " + result);
         }

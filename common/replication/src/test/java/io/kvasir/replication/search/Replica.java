@@ -21,11 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 
 /// One replica in one incarnation of a server. Its state is a hash of all entries, and it shows
-/// everything that it sees to the group's [Ledger].
+/// everything that it sees to the group's [Ledger] and [Rules].
 final class Replica implements StateMachine {
     record State(LogPosition position, long hash) {
         static final State EMPTY = new State(LogPosition.NONE, 0);
@@ -63,13 +62,6 @@ final class Replica implements StateMachine {
         return process.isAlive() && !removed;
     }
 
-    /// False if that is unknown, as for a replica that has stopped.
-    boolean hasNotSynced(long index) {
-        return division().filter(each -> each.getRaftLog().getFlushIndex() < index).isPresent()
-                && appliedIndex() < index
-                && isAlive();
-    }
-
     long appliedIndex() {
         return state.position().index();
     }
@@ -91,16 +83,6 @@ final class Replica implements StateMachine {
 
     @Override
     public void skip(LogPosition position) {
-        try {
-            Optional<RaftServer.Division> own = division();
-            LogEntryProto entry =
-                    own.isEmpty() ? null : own.get().getRaftLog().get(position.index());
-            if (entry != null && entry.hasConfigurationEntry() && isAlive()) {
-                group.ledger.configured(entry);
-            }
-        } catch (IOException | IllegalStateException closing) {
-            // Another replica reports the configuration.
-        }
         advance(position, 0);
     }
 
@@ -111,8 +93,9 @@ final class Replica implements StateMachine {
                         position, (before.hash() + write + position.term()) * 0x9e3779b97f4a7c15L);
         if (isAlive()) {
             group.ledger.applied(id, position, write, state.hash());
-            group.ledger.reachedTerm(id, position.term());
-            division().ifPresent(own -> group.ledger.uses(id, position.index(), own.getRaftConf()));
+            group.rules.relies(id.toString(), position);
+            division()
+                    .ifPresent(own -> group.rules.uses(id.toString(), position, own.getRaftConf()));
         }
     }
 
@@ -134,6 +117,7 @@ final class Replica implements StateMachine {
             process.reached(DiskProbe.CHANGING);
             durable.updateAndGet(
                     last -> last.position().compareTo(next.position()) < 0 ? next : last);
+            group.rules.at(id.toString(), own -> own.synced(next.position()));
             process.reached(DiskProbe.SYNCED);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

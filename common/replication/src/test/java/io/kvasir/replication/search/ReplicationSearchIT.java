@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Timeout;
 /// The randomized test of the real replication layer; [Trial] says what it does.
 ///
 /// It needs the cores to itself, so `.ci/search` runs it apart from the other tests. The property
-/// `kvasir.search.minutes` sets its length, and `kvasir.seed` the seed of its first trial.
+/// `kvasir.search.minutes` sets its length, and `kvasir.seed` the seed of its first trial. It ends
+/// after `kvasir.search.failures` failed trials, by default one.
 @Tag("soak")
 final class ReplicationSearchIT {
     /// A run of this length must reach every probe.
@@ -24,8 +25,9 @@ final class ReplicationSearchIT {
     void keepsRaftsPropertiesUnderRandomFaults() throws Exception {
         Duration time = Duration.ofMinutes(Long.getLong("kvasir.search.minutes", 1));
         long seed = Search.seed(System.getProperty("kvasir.seed", ""));
+        int failuresMax = Integer.getInteger("kvasir.search.failures", 1);
 
-        assertThat(Search.run(seed, time, 1, Path.of("target/search"))).isEmpty();
+        assertThat(Search.run(seed, time, failuresMax, Path.of("target/search"))).isEmpty();
 
         assertThat(Journal.COUNTS).containsKeys("elections", "snapshots", "membership changes");
         if (time.compareTo(LONG_RUN) >= 0) {

@@ -7,6 +7,7 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
+import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicationMetrics;
 import io.kvasir.replication.ratis.RatisConfig;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /// One machine of a trial: a real replication server that restarts after each crash.
 final class Server {
@@ -33,6 +35,9 @@ final class Server {
 
     volatile int transferMillisMax = 10;
     volatile boolean transfersFail;
+
+    /// The delay of the next message of a kind that arrives here.
+    volatile ToIntFunction<String> delayMillis = _ -> 0;
 
     /// The time for which the next crash keeps the server down.
     volatile int downMillis;
@@ -53,7 +58,9 @@ final class Server {
         var id = new ReplicaId(new NodeId("s" + number), new StorageId("a"));
         this.member = new Member(id, trial.network.add(number));
         this.directory = Files.createDirectories(trial.directory.resolve("s" + number));
-        this.disk = new FaultyDisk(directory, this::crash);
+        var records = new SyncedRecords(id.toString(), trial::rules);
+        var cache = new PageCache(trial.directory.resolve("links" + number), records);
+        this.disk = new FaultyDisk(directory, cache, this::crash);
     }
 
     /// One run of the server's process.
@@ -88,7 +95,7 @@ final class Server {
             if (!isAlive()) {
                 throw new FaultyDisk.Injected("the server has crashed");
             }
-            disk.reached(step, directory.resolve("store"));
+            disk.reached(step, directory.resolve(FaultyDisk.STORE));
         }
 
         /// A server exits when it cannot continue. Only an injected fault may cause that.
@@ -134,7 +141,14 @@ final class Server {
                     trial.settings.apply(
                             RatisConfig.of(member.replica(), "127.0.0.1", 0, directory)
                                     .withDisk(disk));
-            next.raft = new RatisReplicationServer(config, next::failed, ReplicationMetrics.NONE);
+            var messages = new Messages(member.replica().toString(), trial::rules);
+            var wiretap =
+                    new Wiretap(messages, next::isAlive, kind -> delayMillis.applyAsInt(kind));
+            next.raft =
+                    ScopedValue.where(Hooks.STARTING, wiretap)
+                            .call(() ->
+                                    new RatisReplicationServer(
+                                            config, next::failed, ReplicationMetrics.NONE));
             trial.network.up(number, next.raft.port());
             for (GroupId group : next.raft.stored()) {
                 run(next, trial.group(group), machine -> next.raft.open(group, machine));
@@ -171,9 +185,12 @@ final class Server {
 
     private void run(Incarnation process, Group group, Function<Replica, ReplicatedLog> start) {
         Replica replica = new Replica(group, process, stores.get(group.id));
+        var check = group.rules.starting(process.id().toString());
         replica.log = start.apply(replica);
-        if (replica.isAlive()) {
-            group.ledger.started(process.id(), replica.log.leadership().term());
+        long term = replica.log.leadership().term();
+        LogPosition last = replica.log.lastPosition();
+        if (replica.isAlive() && replica.log.status().role() != ReplicaStatus.Role.STOPPED) {
+            check.accept(term, Logs.position(last.term(), last.index()));
         }
         process.replicas.put(group.id, replica);
     }
@@ -181,7 +198,7 @@ final class Server {
     /// Creates an initial member, or an empty replica if there are no members.
     void create(Group group, List<Member> members, Replica.State seed) {
         change(process -> {
-            stores.put(group.id, new AtomicReference<>(seed));
+            createStore(group, seed);
             run(process, group, machine -> process.raft.create(group.id, members, machine));
         });
     }
@@ -192,7 +209,7 @@ final class Server {
     void join(Group group, LogPosition committed) {
         change(process -> {
             if (!process.raft.isStored(group.id)) {
-                stores.put(group.id, new AtomicReference<>(Replica.State.EMPTY));
+                createStore(group, Replica.State.EMPTY);
                 run(
                         process,
                         group,
@@ -202,6 +219,11 @@ final class Server {
                                         : process.raft.create(group.id, List.of(), machine));
             }
         });
+    }
+
+    private void createStore(Group group, Replica.State seed) {
+        stores.put(group.id, new AtomicReference<>(seed));
+        group.rules.at(member.replica().toString(), own -> own.created(seed.position()));
     }
 
     void remove(Group group) {
@@ -234,5 +256,6 @@ final class Server {
         transferMillisMax = 10;
         transfersFail = false;
         downMillis = 0;
+        delayMillis = _ -> 0;
     }
 }

@@ -19,13 +19,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.protocol.RaftGroupId;
 
 /// One cluster under random load and faults, from its start to its first violation or its end.
 ///
 /// A trial has several rounds of two phases:
 ///
 /// - In the *stormy* phase, clients write and read, an [Operator] changes each group, and the
-///   [Nemesis] injects faults. Each [Ledger] checks Raft's safety properties throughout.
+///   [Nemesis] injects faults. Throughout, each group's [Rules] check Raft's rules, and its
+///   [Ledger] the properties that follow from them.
 /// - In the *quiet* phase, all faults are healed and nothing new begins. Every call must end and
 ///   every group must converge, without a further write that could hide a lost wake-up.
 ///
@@ -65,7 +67,7 @@ final class Trial {
     }
 
     Trial(long seed, Path directory) throws IOException {
-        this.directory = Files.createDirectories(directory).toAbsolutePath();
+        this.directory = Files.createDirectories(directory).toAbsolutePath().normalize();
         this.journal = new Journal(directory.resolve("events.log"));
         this.random = new SplittableRandom(seed);
         this.timeoutMillis = (int) (random.nextInt(100, 200) * slowdown());
@@ -109,7 +111,8 @@ final class Trial {
     /// @return the first violation; empty if there was none
     Optional<String> run() throws IOException, InterruptedException {
         try (Journal _ = journal;
-                Network _ = network) {
+                Network _ = network;
+                Hooks _ = new Hooks(this::rules)) {
             try {
                 Nemesis nemesis = start();
                 for (int i = 0; i < ROUNDS && journal.violation() == null; i++) {
@@ -143,7 +146,8 @@ final class Trial {
         return nemesis;
     }
 
-    private void reached(DiskProbe step, Path file) throws IOException {
+    private void reached(DiskProbe step, Path path) throws IOException {
+        Path file = path.normalize();
         for (Server server : servers) {
             if (file.startsWith(server.directory)) {
                 server.disk.reached(step, file);
@@ -254,6 +258,10 @@ final class Trial {
 
     Group group(GroupId id) {
         return groups.get((int) id.value() - 1);
+    }
+
+    Rules rules(RaftGroupId id) {
+        return group(new GroupId(id.getUuid().getLeastSignificantBits())).rules;
     }
 
     void spawn(Task task) {

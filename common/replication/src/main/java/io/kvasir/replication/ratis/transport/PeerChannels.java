@@ -21,11 +21,17 @@ import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /// The connections between servers' Raft ports, and their network threads. There is one thread per
 /// two processors, because a few busy threads batch better than many that must be woken.
 public final class PeerChannels implements AutoCloseable {
+    /// The injection points at which tests add interceptors. The argument is the gRPC builder.
+    public static final String SERVING = "PeerChannels.serve";
+
+    public static final String CONNECTING = "PeerChannels.open";
+
     private static final boolean EPOLL = Epoll.isAvailable();
 
     /// TCP's own backoff would delay a reconnection after a network partition has healed.
@@ -99,6 +105,7 @@ public final class PeerChannels implements AutoCloseable {
                         .disableRetry()
                         .intercept(ages.to(address))
                         .directExecutor();
+        CodeInjectionForTesting.execute(CONNECTING, this, address, builder);
         routes.ifPresent(book -> builder.nameResolverFactory(new PeerResolver(book, address)));
         return outgoing.map(tls -> builder.sslContext(tls.outgoing(address)))
                 .orElseGet(builder::usePlaintext);

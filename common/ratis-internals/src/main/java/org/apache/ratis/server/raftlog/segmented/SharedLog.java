@@ -27,6 +27,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.IOUtils;
 
 /// A wrapper of Ratis's log that is written by the server's shared writer thread (decision 26) and
@@ -41,6 +42,11 @@ import org.apache.ratis.util.IOUtils;
 ///
 /// A replica that was removed from this disk before starts in the term of its [Tombstone].
 public final class SharedLog implements RaftLog {
+    /// The injection points at which tests check a leader's configurations, and each commit.
+    public static final String CONFIGURING = "SharedLog.configure";
+
+    public static final String COMMITTED = "SharedLog.commit";
+
     /// A source of delays for a follower's acknowledgements.
     public interface Backpressure {
         /// Returns what the acknowledgement of the entries just appended must wait for.
@@ -142,6 +148,7 @@ public final class SharedLog implements RaftLog {
         if (beginsTerm && !configuration.getPreviousPeers().isEmpty()) {
             Probe.ELECTED_DURING_CHANGE.reached();
         }
+        CodeInjectionForTesting.execute(CONFIGURING, server, term, configuration);
         long index = log.append(term, configuration);
         Probe.CONFIGURATION_APPENDED.reached();
         configurations.appended(
@@ -320,7 +327,11 @@ public final class SharedLog implements RaftLog {
 
     @Override
     public boolean updateCommitIndex(long majorityIndex, long currentTerm, boolean isLeader) {
-        return log.updateCommitIndex(majorityIndex, currentTerm, isLeader);
+        boolean raised = log.updateCommitIndex(majorityIndex, currentTerm, isLeader);
+        if (raised) {
+            CodeInjectionForTesting.execute(COMMITTED, server, null);
+        }
+        return raised;
     }
 
     @Override
