@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.kvasir.files.DiskProbe;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ratis.storage.GroupFiles;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
@@ -51,6 +55,37 @@ final class CorruptLogIT {
                 return end;
             }
             entries.skipRawBytes(length + Integer.BYTES);
+        }
+    }
+
+    /// Otherwise a power cut could leave the shorter segment with its old name.
+    @Test
+    void syncsTheNewNameOfASegmentBeforeItIsTruncated() {
+        try (TestCluster own = TestCluster.of(0, root.resolve("truncated"))) {
+            TestCluster.Node node = own.add("n1", "a");
+            Member absent = new Member(ReplicaId.parse("x.a"), "127.0.0.1:1");
+            List<Member> members = List.of(node.member(), absent);
+            node.create(members);
+            var first = new ScriptedLeader(own.group, absent, 10);
+            var second = new ScriptedLeader(own.group, absent, 11);
+            var begin = first.configuration(0, members, List.of());
+            first.append(node, LogPosition.NONE, begin, first.write(1), first.write(2));
+            Path segment = new GroupFiles(node.directory).log(own.group).resolve("current/log_0-1");
+            List<Long> bytesAtSyncs = new CopyOnWriteArrayList<>();
+            DiskProbe.listen((step, path) -> {
+                if (step == DiskProbe.SYNCED
+                        && path.equals(segment.getParent())
+                        && Files.exists(segment)) {
+                    bytesAtSyncs.add(Files.size(segment));
+                }
+            });
+
+            second.append(
+                    node, new LogPosition(10, 1), second.configuration(2, members, List.of()));
+
+            assertThat(bytesAtSyncs.getFirst()).isGreaterThan(segment.toFile().length());
+        } finally {
+            DiskProbe.listen(null);
         }
     }
 

@@ -400,11 +400,10 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         }
         SegmentFileInfo cut = segments.getToTruncate();
         if (cut != null) {
-            // Rename first: a segment with more entries than its name says is valid, but one with
-            // fewer is corrupt.
+            // Rename first, and durably: a segment with more entries than its name says is valid,
+            // but one with fewer is corrupt.
             Path path = cut.getNewFile(storage).toPath();
-            DiskProbe.CHANGING.reached(path);
-            Files.move(cut.getFile(storage).toPath(), path);
+            DurableFiles.rename(cut.getFile(storage).toPath(), path);
             DiskProbe.CHANGING.reached(path);
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 channel.truncate(cut.getTargetLength()).force(true);
