@@ -4,9 +4,11 @@ import io.kvasir.files.DiskProbe;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.replication.LocalDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -22,7 +24,7 @@ final class FaultyDisk implements LocalDisk {
 
     private final Path directory;
     private final Runnable crash;
-    private final PageCache cache;
+    private volatile PageCache cache;
 
     /// The steps until a planned crash; negative if none is planned.
     private final AtomicInteger countdown = new AtomicInteger(-1);
@@ -38,8 +40,7 @@ final class FaultyDisk implements LocalDisk {
     volatile boolean rejectsWrites;
     volatile int syncMillisMax;
 
-    FaultyDisk(Path directory, PageCache cache, Runnable crash) {
-        this.cache = cache;
+    FaultyDisk(Path directory, Runnable crash) {
         this.directory = directory;
         this.crash = crash;
     }
@@ -62,6 +63,22 @@ final class FaultyDisk implements LocalDisk {
             counted = Thread.currentThread();
         }
         return Thread.currentThread().equals(counted) && countdown.getAndDecrement() == 0;
+    }
+
+    /// Begins with the directory as it is. Call while the server is down.
+    void mount(PageCache empty) throws IOException {
+        empty.syncAll(Files.createDirectories(directory));
+        cache = empty;
+    }
+
+    /// The text that a file has at least after a power cut.
+    Optional<String> synced(String name) {
+        try {
+            Optional<Path> file = cache.synced(directory.resolve(name));
+            return file.isEmpty() ? Optional.empty() : Optional.of(Files.readString(file.get()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void heal() {

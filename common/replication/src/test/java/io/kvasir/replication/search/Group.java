@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,9 +32,10 @@ final class Group {
     volatile double writeRate;
 
     /// A member whose replica was destroyed, and that has yet to be removed; null if there is none.
-    volatile Server lost;
+    volatile Member lost;
 
     private final List<Server> servers;
+    private final Predicate<String> isReverted;
 
     /// The calls that have not ended, with the replica that owes the result.
     private final Map<Object, Call> calls = new ConcurrentHashMap<>();
@@ -42,7 +44,8 @@ final class Group {
 
     private record Call(String what, Replica replica) {}
 
-    Group(GroupId id, List<Server> servers, Journal journal) {
+    Group(GroupId id, List<Server> servers, Journal journal, Predicate<String> isReverted) {
+        this.isReverted = isReverted;
         this.id = id;
         this.servers = servers;
         this.journal = journal;
@@ -76,12 +79,31 @@ final class Group {
     }
 
     Replica replica(ReplicaId replica) {
-        return server(replica).replica(id);
+        Replica running = server(replica).replica(id);
+        return running != null && running.id().equals(replica) ? running : null;
+    }
+
+    /// Whether a member will never run again, and has to be removed.
+    boolean isGone(Member member) {
+        return member.equals(lost) || isReverted.test(member.replica().toString());
+    }
+
+    /// Whether a reverted disk has left too few members with a state, as in a group of two. The
+    /// rules still hold, but only an operator could make the group continue.
+    private boolean hasLostQuorum() {
+        Set<String> able =
+                replicas().stream()
+                        .filter(each -> each.appliedIndex() > 0)
+                        .map(each -> each.id().toString())
+                        .collect(Collectors.toSet());
+        return rules.openConfigurations().stream()
+                .filter(voters -> voters.includes(isReverted))
+                .anyMatch(voters -> !voters.haveQuorum(able::contains));
     }
 
     Server server(ReplicaId replica) {
         return servers.stream()
-                .filter(each -> each.member.replica().equals(replica))
+                .filter(each -> each.member.replica().node().equals(replica.node()))
                 .findAny()
                 .orElseThrow();
     }
@@ -167,6 +189,9 @@ final class Group {
             return Optional.of(
                     open.get().what() + " at " + open.get().replica().id() + " does not end");
         }
+        if (hasLostQuorum()) {
+            return Optional.empty();
+        }
         List<Replica> leaders = leaders();
         if (leaders.size() != 1) {
             return Optional.of("it has " + leaders.size() + " leaders");
@@ -181,7 +206,7 @@ final class Group {
         }
         for (Member member : status.members()) {
             Replica replica = replica(member.replica());
-            if (server(member.replica()) != lost
+            if (!isGone(member)
                     && (replica == null
                             || replica.appliedIndex() < status.appliedIndex()
                             || !voters(replica).equals(voters))) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -23,11 +24,13 @@ final class Hooks implements AutoCloseable {
     static final ScopedValue<Wiretap> STARTING = ScopedValue.newInstance();
 
     private final Function<RaftGroupId, Rules> groups;
+    private final Predicate<String> isReverted;
 
     /// By the [PeerChannels] of each incarnation.
     private final Map<Object, Wiretap> taps = new ConcurrentHashMap<>();
 
-    Hooks(Function<RaftGroupId, Rules> groups) {
+    Hooks(Function<RaftGroupId, Rules> groups, Predicate<String> isReverted) {
+        this.isReverted = isReverted;
         this.groups = groups;
         CodeInjectionForTesting.put(
                 PeerChannels.SERVING,
@@ -60,6 +63,9 @@ final class Hooks implements AutoCloseable {
     }
 
     private void configuring(RaftServer.Division leader, long term, RaftConfiguration next) {
+        if (isReverted.test(leader.getId().toString())) {
+            return;
+        }
         RaftLog log = leader.getRaftLog();
         TermIndex last = log.getLastEntryTermIndex();
         TermIndex state = leader.getStateMachine().getLastAppliedTermIndex();
@@ -82,6 +88,7 @@ final class Hooks implements AutoCloseable {
         }
         // A snapshot may have raised the index meanwhile.
         if (entry != null
+                && !isReverted.test(replica.getId().toString())
                 && index > replica.getStateMachine().getLastAppliedTermIndex().getIndex()) {
             rules(replica).commits(replica.getId().toString(), position(entry));
         }

@@ -7,6 +7,7 @@ import io.kvasir.replication.ratis.read.TermService.TermQuery;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -21,17 +22,23 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.util.ProtoUtils;
 
 /// The translation of one server's messages into events of the [Rules]. Each method takes a
-/// request, and returns the observer of its response.
+/// request, and returns the observer of its response. A server whose disk has gone back cannot keep
+/// the rules. Instead, no other may count its responses.
 final class Messages {
     private final String self;
     private final Function<RaftGroupId, Rules> groups;
+    private final Predicate<String> isReverted;
 
-    Messages(String self, Function<RaftGroupId, Rules> groups) {
+    Messages(String self, Function<RaftGroupId, Rules> groups, Predicate<String> isReverted) {
+        this.isReverted = isReverted;
         this.self = self;
         this.groups = groups;
     }
 
     Consumer<Object> sent(Object request) {
+        if (isReverted.test(self)) {
+            return Messages::ignore;
+        }
         return switch (request) {
             case AppendEntriesRequestProto append -> sent(append);
             case RequestVoteRequestProto vote when !vote.getPreVote() -> sent(vote);
@@ -56,9 +63,10 @@ final class Messages {
             rules.sends(self, number, List.of(position(request.getPreviousLog())));
         }
         rules.announces(self, request.getLeaderCommit());
+        boolean counts = !isReverted.test(follower);
         return response -> {
             var reply = (AppendEntriesReplyProto) response;
-            if (acceptsLeader(reply)) {
+            if (counts && acceptsLeader(reply)) {
                 rules.in(
                         number,
                         term -> {
@@ -75,8 +83,9 @@ final class Messages {
         Rules rules = rules(request.getServerRequest());
         String voter = request.getServerRequest().getReplyId().toStringUtf8();
         rules.at(self, own -> own.votes(request.getCandidateTerm(), self, null));
+        boolean counts = !isReverted.test(voter);
         return response -> {
-            if (((RequestVoteReplyProto) response).getServerReply().getSuccess()) {
+            if (counts && ((RequestVoteReplyProto) response).getServerReply().getSuccess()) {
                 rules.receivesVote(self, request.getCandidateTerm(), voter);
             }
         };
@@ -94,8 +103,9 @@ final class Messages {
         String follower = query.follower().toStringUtf8();
         long number = lease == null ? rules.lastTermOf(self) : lease.term();
         long sentNanos = System.nanoTime();
+        boolean counts = !isReverted.test(follower);
         return response -> {
-            if (confirms((Long) response, number)) {
+            if (counts && confirms((Long) response, number)) {
                 rules.in(
                         number,
                         term -> {
@@ -109,6 +119,9 @@ final class Messages {
     }
 
     Consumer<Object> received(Object request) {
+        if (isReverted.test(self)) {
+            return Messages::ignore;
+        }
         return switch (request) {
             case AppendEntriesRequestProto append -> received(append);
             case RequestVoteRequestProto vote when !vote.getPreVote() -> received(vote);

@@ -22,6 +22,7 @@ final class Nemesis {
         CRASH,
         CRASH_AT_WRITE,
         CRASH_AFTER_PROBE,
+        REVERT,
         SLOW_DISK,
         STALLED_DISK,
         LOW_DISK,
@@ -44,6 +45,7 @@ final class Nemesis {
 
     private final List<Server> servers;
     private final Network network;
+    private final Revert revert;
     private final Journal journal;
     private final RandomGenerator random;
     private final int timeoutMillis;
@@ -55,6 +57,7 @@ final class Nemesis {
     Nemesis(Trial trial, List<Server> servers, RandomGenerator random, int timeoutMillis) {
         this.servers = servers;
         this.network = trial.network;
+        this.revert = trial.revert;
         this.journal = trial.journal;
         this.random = random;
         this.timeoutMillis = timeoutMillis;
@@ -62,11 +65,16 @@ final class Nemesis {
             faults.clear();
             Arrays.stream(Fault.values()).filter(_ -> random.nextInt(5) < 3).forEach(faults::add);
         }
+        faults.removeIf(fault -> fault == Fault.REVERT && !trial.mayRevert);
         journal.event("trials", faults);
     }
 
     /// @return the server that the step has affected most
     synchronized Server step() {
+        if (faults.contains(Fault.REVERT)) {
+            // The ages are closest after a quiet phase.
+            revert.advance(random.nextInt(8) == 0 || !active);
+        }
         active = true;
         Server server = servers.get(random.nextInt(servers.size()));
         if (random.nextInt(4) == 0) {
@@ -106,7 +114,7 @@ final class Nemesis {
             case FULL_DISK -> server.disk.rejectsWrites = true;
             case SLOW_SNAPSHOTS -> server.transferMillisMax = 10 * timeoutMillis;
             case FAILING_SNAPSHOTS -> server.transfersFail = true;
-            case CRASH_AFTER_PROBE, PAUSE_AT_PROBE -> {}
+            case REVERT, CRASH_AFTER_PROBE, PAUSE_AT_PROBE -> {}
         }
     }
 

@@ -54,7 +54,7 @@ final class Network implements AutoCloseable {
     private static final int PACKET_BYTES = 8 << 10;
 
     /// The protobuf fields with the sender and the addressee of a request.
-    private static final Pattern HEADER = Pattern.compile("\\x0a\\x04s(\\d)\\.a\\x12\\x04s");
+    private static final Pattern HEADER = Pattern.compile("\\x0a\\x04s(\\d)\\.[ab]\\x12\\x04s");
 
     private static final int HEADER_BYTES = 9;
 

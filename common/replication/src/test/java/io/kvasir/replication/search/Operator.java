@@ -7,6 +7,7 @@ import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,9 +42,9 @@ final class Operator {
         if (!confirmMembers()) {
             return;
         }
-        Server lost = group.lost;
-        if (lost != null && members.contains(lost.member)) {
-            change(lost, null);
+        Optional<Member> gone = members.stream().filter(group::isGone).findFirst();
+        if (gone.isPresent()) {
+            changeTo(members.stream().filter(each -> !each.equals(gone.get())).toList());
             return;
         }
         group.lost = null;
@@ -119,7 +120,11 @@ final class Operator {
         if (added != null) {
             next.add(added.member);
         }
-        if (!next.equals(members)) {
+        changeTo(next);
+    }
+
+    private void changeTo(List<Member> next) throws InterruptedException {
+        if (!next.equals(members) && !next.isEmpty()) {
             group.journal.event(
                     "membership changes begun", group.id + " " + leader.id() + " " + next);
             MembershipResult result =
@@ -156,7 +161,7 @@ final class Operator {
                         .allMatch(each -> each != null && each.appliedIndex() > 0);
         if (member != null && members.size() >= 3 && allHaveState) {
             group.journal.event("members lost", group.id + " " + member.member.replica());
-            group.lost = member;
+            group.lost = member.member;
             member.remove(group);
         }
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
@@ -169,10 +170,35 @@ final class PageCache {
         return linksByInode.computeIfAbsent(inode, _ -> link);
     }
 
+    /// The file that a power cut cannot take from a name; empty if there is none.
+    synchronized Optional<Path> synced(Path file) {
+        return Optional.ofNullable(listings.get(file.getParent()))
+                .map(all -> all.getFirst().files().get(file.getFileName().toString()));
+    }
+
+    /// Takes all that is below a directory as durable.
+    synchronized void syncAll(Path directory) throws IOException {
+        Map<String, Path> files = list(directory);
+        listings.put(directory, new ArrayList<>(List.of(new Listing(0, files))));
+        for (var file : files.entrySet()) {
+            if (file.getValue().equals(DIRECTORY)) {
+                syncAll(directory.resolve(file.getKey()));
+            } else {
+                syncedBytes.put(file.getValue(), Files.size(file.getValue()));
+            }
+        }
+    }
+
     /// Undoes some of what is not synced below a directory. The rest is durable afterwards.
     synchronized void cutPower(Path directory) throws IOException {
+        undo(directory);
+        listings.clear();
+        syncAll(directory);
+    }
+
+    private void undo(Path directory) throws IOException {
         Map<String, Path> now = observe(directory).files();
-        List<Listing> all = listings.remove(directory);
+        List<Listing> all = listings.get(directory);
         var random = ThreadLocalRandom.current();
         var kept = all.get(random.nextBoolean() ? 0 : random.nextInt(all.size())).files();
         if (!kept.equals(now)) {
@@ -186,7 +212,7 @@ final class PageCache {
         for (var file : kept.entrySet()) {
             Path path = directory.resolve(file.getKey());
             if (file.getValue().equals(DIRECTORY)) {
-                cutPower(Files.createDirectories(path));
+                undo(Files.createDirectories(path));
             } else {
                 if (!Files.exists(path)) {
                     Files.copy(file.getValue(), path);
@@ -194,11 +220,9 @@ final class PageCache {
                 loseUnsynced(path, syncedBytes.getOrDefault(file.getValue(), 0L));
             }
         }
-        listings.keySet().removeIf(each -> each.startsWith(directory) && !Files.exists(each));
-        listings.put(directory, new ArrayList<>(List.of(new Listing(0, list(directory)))));
     }
 
-    private void loseUnsynced(Path file, long synced) throws IOException {
+    private static void loseUnsynced(Path file, long synced) throws IOException {
         long size = Files.size(file);
         if (size > synced && !SyncedRecords.isFormatted(file)) {
             long part = ThreadLocalRandom.current().nextLong(synced, size);
@@ -207,6 +231,5 @@ final class PageCache {
                         List.of(synced, part, size).get(ThreadLocalRandom.current().nextInt(3)));
             }
         }
-        syncedBytes.put(link(file), Files.size(file));
     }
 }

@@ -59,7 +59,7 @@ final class Replica implements StateMachine {
     }
 
     boolean isAlive() {
-        return process.isAlive() && !removed;
+        return process.isAlive() && !removed && !process.isReverted();
     }
 
     long appliedIndex() {

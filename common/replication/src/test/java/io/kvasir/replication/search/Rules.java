@@ -3,8 +3,10 @@ package io.kvasir.replication.search;
 import com.google.errorprone.annotations.FormatMethod;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -167,6 +169,15 @@ final class Rules {
                 applied,
                 used,
                 due);
+    }
+
+    /// The configurations that the group may still need a quorum of.
+    synchronized List<Voters> openConfigurations() {
+        List<Voters> open = new ArrayList<>(List.of(logs.voters(committed)));
+        for (Term term : logs.terms.tailMap(committed.term(), true).values()) {
+            open.addAll(term.configurationsFrom(committed.index()));
+        }
+        return open;
     }
 
     // --- entries

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /// A sequence of [Trial]s. The directory of a failed one stays, with its events and servers.
 final class Search {
+    /// Only longer runs revert disks.
+    private static final Duration SHORT_RUN = Duration.ofMinutes(1);
+
     private Search() {}
 
     /// For `.ci/try-patches`. The arguments are the seconds, the seed and the directory.
@@ -41,7 +44,8 @@ final class Search {
         do {
             Path directory = root.resolve("0x" + Long.toHexString(seed));
             delete(directory);
-            Optional<String> violation = new Trial(seed, directory).run();
+            Optional<String> violation =
+                    new Trial(seed, directory, time.compareTo(SHORT_RUN) > 0).run();
             if (violation.isPresent()) {
                 failures.add(
                         "after %d s, seed 0x%x: %s; see %s"

@@ -4,7 +4,9 @@ import io.kvasir.files.DiskProbe;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.Fork;
 import io.kvasir.replication.GroupId;
+import io.kvasir.replication.LogCorruptedException;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReplicaStatus;
@@ -29,7 +31,7 @@ import java.util.function.ToIntFunction;
 /// One machine of a trial: a real replication server that restarts after each crash.
 final class Server {
     final int number;
-    final Member member;
+    volatile Member member;
     final FaultyDisk disk;
     final Path directory;
 
@@ -43,6 +45,7 @@ final class Server {
     volatile int downMillis;
 
     private final Trial trial;
+    private final String address;
 
     /// The durable state of each replica, which stands for the node's store.
     private final Map<GroupId, AtomicReference<Replica.State>> stores = new ConcurrentHashMap<>();
@@ -55,23 +58,45 @@ final class Server {
     Server(int number, Trial trial) throws IOException {
         this.number = number;
         this.trial = trial;
-        var id = new ReplicaId(new NodeId("s" + number), new StorageId("a"));
-        this.member = new Member(id, trial.network.add(number));
-        this.directory = Files.createDirectories(trial.directory.resolve("s" + number));
-        var records = new SyncedRecords(id.toString(), trial::rules);
-        var cache = new PageCache(trial.directory.resolve("links" + number), records);
-        this.disk = new FaultyDisk(directory, cache, this::crash);
+        this.address = trial.network.add(number);
+        this.directory = trial.directory.resolve("s" + number);
+        this.disk = new FaultyDisk(directory, this::crash);
+        replacedDisk(new ReplicaId(new NodeId("s" + number), new StorageId("a")));
+    }
+
+    /// Continues with what the directory has now. Call while the server is down.
+    void replacedDisk(ReplicaId id) throws IOException {
+        member = new Member(id, address);
+        Path links = Files.createTempDirectory(trial.directory, "links");
+        disk.mount(new PageCache(links, new SyncedRecords(id.toString(), trial::rules)));
     }
 
     /// One run of the server's process.
     final class Incarnation {
+        private final ReplicaId id = member.replica();
         private final AtomicBoolean alive = new AtomicBoolean(true);
         private final Map<GroupId, Replica> replicas = new ConcurrentHashMap<>();
         private volatile RatisReplicationServer raft;
         private volatile boolean ready;
 
         ReplicaId id() {
-            return member.replica();
+            return id;
+        }
+
+        /// Whether it runs on a disk that has gone back. What it does then binds nobody.
+        boolean isReverted() {
+            return trial.isReverted(id.toString());
+        }
+
+        private void convicted(String evidence) {
+            trial.journal.require(isReverted(), "%s takes its disk for reverted: %s", id, evidence);
+        }
+
+        private void halted() {
+            if (isReverted() && isAlive()) {
+                trial.revert.noticed();
+                crash();
+            }
         }
 
         boolean isAlive() {
@@ -141,7 +166,8 @@ final class Server {
                     trial.settings.apply(
                             RatisConfig.of(member.replica(), "127.0.0.1", 0, directory)
                                     .withDisk(disk));
-            var messages = new Messages(member.replica().toString(), trial::rules);
+            var messages =
+                    new Messages(member.replica().toString(), trial::rules, trial::isReverted);
             var wiretap =
                     new Wiretap(messages, next::isAlive, kind -> delayMillis.applyAsInt(kind));
             next.raft =
@@ -149,13 +175,17 @@ final class Server {
                             .call(() ->
                                     new RatisReplicationServer(
                                             config, next::failed, ReplicationMetrics.NONE));
+            var _ = next.raft.ages().verdict().thenAccept(next::convicted);
+            var _ = next.raft.reverted().thenRun(next::halted);
             trial.network.up(number, next.raft.port());
             for (GroupId group : next.raft.stored()) {
                 run(next, trial.group(group), machine -> next.raft.open(group, machine));
             }
-            next.ready = true;
+            next.ready = !next.isReverted();
         } catch (IOException | RuntimeException e) {
-            next.failed("it cannot start", e);
+            if (!(e instanceof LogCorruptedException && next.raft.ages().isReverted())) {
+                next.failed("it cannot start", e);
+            }
         } finally {
             if (!next.isAlive()) {
                 trial.network.down(number);
@@ -174,6 +204,7 @@ final class Server {
                 return;
             }
             disk.recover(ThreadLocalRandom.current().nextBoolean());
+            trial.revert.crashed(this, stores);
         } finally {
             lifeCycle.unlock();
         }
@@ -233,8 +264,19 @@ final class Server {
                 replica.removed = true;
                 trial.journal.event("removals", group.id + " " + process.id());
             }
+            requireNoFork(group);
             process.raft.remove(group.id);
         });
+    }
+
+    /// No disk goes back unnoticed, so no replica may stop for a fork.
+    void requireNoFork(Group group) {
+        change(process ->
+                trial.journal.require(
+                        process.raft.fork(group.id) == Fork.NONE,
+                        "%s: %s takes its log for a fork",
+                        group.id,
+                        process.id()));
     }
 
     /// Does nothing while the server is down.

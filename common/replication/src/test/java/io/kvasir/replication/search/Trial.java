@@ -46,9 +46,13 @@ final class Trial {
             Duration.ofSeconds(Long.getLong("kvasir.search.quiet", 60));
 
     final Path directory;
+    final boolean mayRevert;
     final Journal journal;
     final Network network = new Network();
     final UnaryOperator<RatisConfig> settings;
+
+    /// Set before the servers start.
+    Revert revert;
 
     private final SplittableRandom random;
     private final int timeoutMillis;
@@ -66,7 +70,8 @@ final class Trial {
         void run() throws Exception;
     }
 
-    Trial(long seed, Path directory) throws IOException {
+    Trial(long seed, Path directory, boolean mayRevert) throws IOException {
+        this.mayRevert = mayRevert;
         this.directory = Files.createDirectories(directory).toAbsolutePath().normalize();
         this.journal = new Journal(directory.resolve("events.log"));
         this.random = new SplittableRandom(seed);
@@ -112,12 +117,13 @@ final class Trial {
     Optional<String> run() throws IOException, InterruptedException {
         try (Journal _ = journal;
                 Network _ = network;
-                Hooks _ = new Hooks(this::rules)) {
+                Hooks _ = new Hooks(this::rules, this::isReverted)) {
             try {
                 Nemesis nemesis = start();
                 for (int i = 0; i < ROUNDS && journal.violation() == null; i++) {
                     storm(nemesis);
                     nemesis.healAll();
+                    groups.forEach(group -> servers.forEach(each -> each.requireNoFork(group)));
                     awaitConvergence();
                 }
             } finally {
@@ -131,12 +137,13 @@ final class Trial {
         for (int i = 0; i < SERVERS; i++) {
             servers.add(new Server(i, this));
         }
+        revert = new Revert(servers.get(random.nextInt(SERVERS)), servers, this);
         Nemesis nemesis = new Nemesis(this, servers, random.split(), timeoutMillis);
         Probe.listen(nemesis::reached);
         DiskProbe.listen(this::reached);
         servers.forEach(Server::start);
         for (int i = 1; i <= GROUPS; i++) {
-            groups.add(new Group(new GroupId(i), servers, journal));
+            groups.add(new Group(new GroupId(i), servers, journal, this::isReverted));
         }
         for (Group group : groups) {
             group.form(random);
@@ -198,7 +205,9 @@ final class Trial {
         List<Group> waiting = new ArrayList<>(groups);
         while (journal.violation() == null && !waiting.isEmpty()) {
             Thread.sleep(20);
-            if (servers.stream().allMatch(Server::isReady) && operating.get() == 0) {
+            if (servers.stream().allMatch(Server::isReady)
+                    && !revert.isInProgress()
+                    && operating.get() == 0) {
                 waiting.removeIf(group -> group.unconverged().isEmpty());
             }
             if (System.nanoTime() - end > 0) {
@@ -258,6 +267,10 @@ final class Trial {
 
     Group group(GroupId id) {
         return groups.get((int) id.value() - 1);
+    }
+
+    boolean isReverted(String replica) {
+        return revert.hasHit(replica);
     }
 
     Rules rules(RaftGroupId id) {

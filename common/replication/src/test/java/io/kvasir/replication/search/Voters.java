@@ -25,6 +25,10 @@ record Voters(Set<String> current, Set<String> old) {
         return !old.isEmpty();
     }
 
+    boolean includes(Predicate<String> member) {
+        return current.stream().anyMatch(member) || old.stream().anyMatch(member);
+    }
+
     /// Whether those that agree are a majority, in each half of a joint configuration.
     boolean haveQuorum(Predicate<String> agrees) {
         return haveMajority(current, agrees) && (!isJoint() || haveMajority(old, agrees));
