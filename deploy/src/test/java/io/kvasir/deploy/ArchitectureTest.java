@@ -50,6 +50,7 @@ class ArchitectureTest {
         "io.kvasir.routing.transaction",
         "io.kvasir.jobs.schedule",
         "io.kvasir.machine.takeover",
+        "io.kvasir.archive.rebuild",
     };
 
     private static final String[] EFFECTS = {

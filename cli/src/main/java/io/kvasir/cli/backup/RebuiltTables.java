@@ -1,5 +1,7 @@
 package io.kvasir.cli.backup;
 
+import io.kvasir.archive.rebuild.RebuildPlan;
+import io.kvasir.archive.rebuild.RebuildState;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
@@ -39,12 +41,7 @@ import java.util.stream.Collectors;
 /// ordinary restore leaves out. Only the map is authenticated, so all that decides access to a
 /// table comes from there: its name, tags and resource policy.
 record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapUpdate map) {
-    /// @param unfinished the old ids of the tables that another attempt may restore
-    /// @param lacksData the archive lacks a table or some of its writes, so another attempt would
-    ///   not help
-    record Outcome(List<String> unfinished, boolean lacksData) {}
-
-    Outcome restore(boolean atCommon) throws IOException, InterruptedException {
+    RebuildState.Tables restore(boolean atCommon) throws IOException, InterruptedException {
         List<Table> tables =
                 map.getTablesList().stream()
                         .map(ClusterCodec::fromWire)
@@ -81,13 +78,12 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                 isComplete = false;
             }
         }
-        return new Outcome(unfinished, !isComplete || setup.getRebuild().getLacksData());
+        return new RebuildState.Tables(
+                unfinished, !isComplete || setup.getRebuild().getLacksData());
     }
 
-    /// Clients may have changed or deleted a table that an earlier run has finished.
     private boolean isDue(Table table) {
-        return setup.getRebuild().getStage() == BackupSetup.Rebuild.Stage.STARTED
-                || setup.getRebuild().getUnfinishedTablesList().contains(table.id());
+        return RebuildPlan.isDue(setup.getRebuild(), table.id());
     }
 
     private RestorePlan plan(List<Table> tables, boolean atCommon) {
