@@ -9,6 +9,7 @@ import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions;
 import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions.Pace;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
@@ -21,14 +22,17 @@ import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.StreamView;
+import io.kvasir.node.feed.IndexBarriers.Requirement;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.feed.IndexPartitions;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
+import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.stream.StreamRule;
 import io.kvasir.node.proposer.ProposerClock;
@@ -41,6 +45,7 @@ import io.kvasir.node.replica.SealedSource;
 import io.kvasir.node.replica.Seals;
 import io.kvasir.node.replica.SnapshotSource.ChunkReader;
 import io.kvasir.node.store.Space;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.replication.Member;
 import io.kvasir.testkit.Seed;
@@ -49,8 +54,11 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +94,8 @@ class MergedIndexFeedTest {
 
     private Duration clockOffset = Duration.ZERO;
     private Pace pace = Pace.USUAL;
+    private IndexProjection projection = IndexProjection.ALL;
+    private final SequencedMap<String, IndexFeeder> feeders = new LinkedHashMap<>();
     private int names;
     private int written;
     private int sentEntries;
@@ -208,6 +218,78 @@ class MergedIndexFeedTest {
         assertThat(indexEntries()).isEqualTo(written);
     }
 
+    @Test
+    void idleIndexGetsTheTtlAttributeOnceTheLevelAllowsIt() {
+        nodes.setLevel(Level.MOVING_MACHINES);
+        projection = IndexProjection.KEYS_ONLY;
+        createTable(false);
+        setTtl("until", Side.values());
+        simulation.runFor(SETTLED);
+        assertThat(ttlCopies()).containsExactly(Set.of(), Set.of());
+
+        nodes.setLevel(Level.INDEXED_TTL);
+        feeders.values().forEach(IndexFeeder::sweep);
+        simulation.runFor(SETTLED);
+
+        assertThat(ttlCopies()).containsExactly(Set.of("until"), Set.of("until"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void copiesTheTtlAttributeThatOnlyOneSideHadLearned(Side informed) {
+        projection = IndexProjection.KEYS_ONLY;
+        createTable(false);
+        setTtl("until", Side.values());
+        simulation.runFor(SETTLED);
+        setTtl("ends", informed);
+        simulation.runFor(SETTLED);
+
+        startMerge();
+        finishMerge();
+
+        assertThat(ttlCopies()).containsExactly(Set.of("ends"), Set.of("ends"));
+    }
+
+    @Test
+    void strongReadsDoNotWaitForTheCopiesOfTheTtlAttribute() {
+        projection = IndexProjection.KEYS_ONLY;
+        createTable(false);
+        put(Side.LEFT, 2_100);
+        setTtl("until", Side.LEFT);
+        await(() -> ttlCopies().contains(Set.of("until")));
+
+        Replica left = leader(Side.LEFT);
+        var wanted = new Requirement(TABLE, INDEX, left.state().epoch(), left.state().hybridTime());
+        var passed = feeders.get(leaderNode()).pass(left, wanted, SETTLED.toNanos());
+
+        assertThat(simulation.await(passed, SETTLED)).isTrue();
+        assertThat(ttlCopies()).filteredOn(Set::isEmpty).hasSizeGreaterThan(1);
+    }
+
+    private void setTtl(String attribute, Side... sides) {
+        for (Side side : sides) {
+            Replica leader = leader(side);
+            TableRules known = leader.state().tables().rules(TABLE).orElseThrow();
+            long version = known.version() + 1;
+            var ttl = new TtlRule(Bytes.utf8(attribute), version, false, Optional.empty());
+            ScriptedControlPlane.proposeRules(
+                    leader,
+                    TABLE,
+                    new TableRules(version, Optional.of(ttl), known.indexes(), List.of("k")));
+        }
+    }
+
+    /// For each index entry, the attributes that it holds beside the projected ones.
+    private List<Set<String>> ttlCopies() {
+        var entries = GlobalKey.keyspaceRange(INDEX);
+        Replica leader = controlPlane.leader(entries.start()).orElseThrow();
+        return ClusterScenario.records(leader, Space.ITEM.range(entries)).entrySet().stream()
+                .map(entry -> StoredItem.decode(entry.getKey(), entry.getValue()).ttl())
+                .<Set<String>>map(
+                        ttl -> ItemCodec.fromBytes(ItemCodec.toWire(ttl)).attributes().keySet())
+                .toList();
+    }
+
     private Object checksumParts(String node) {
         Replica replica = nodes.replica(node, leader(Side.LEFT).partition()).orElseThrow();
         return ReplicaComparison.checksum(node, replica).parts();
@@ -241,7 +323,7 @@ class MergedIndexFeedTest {
                         INDEX,
                         List.of(new KeyAttribute("k", KeyType.S)),
                         List.of(),
-                        IndexProjection.ALL,
+                        projection,
                         Capacity.OnDemand.UNLIMITED,
                         Index.State.CREATING);
         StreamRule stream = new StreamRule(1, StreamView.KEYS_ONLY, 24, false, List.of());
@@ -287,7 +369,7 @@ class MergedIndexFeedTest {
                                 });
                     }
                 };
-        var _ =
+        var feeder =
                 new IndexFeeder(
                         nodes.replicas(name).orElseThrow(),
                         counting,
@@ -295,6 +377,7 @@ class MergedIndexFeedTest {
                         simulation::nanoTime,
                         () -> 0,
                         Duration.ZERO);
+        feeders.put(name, feeder);
     }
 
     /// Runs a merge until it has copied the right partition, which still serves.
@@ -347,7 +430,10 @@ class MergedIndexFeedTest {
     private void put(Side side, int items) {
         for (int i = 0; i < items; i++) {
             String name = nextName(side);
-            Item item = Item.of("k", AttributeValue.of(name));
+            Item item =
+                    Item.of("k", AttributeValue.of(name))
+                            .with("until", AttributeValue.of(1))
+                            .with("ends", AttributeValue.of(2));
             var write = ClusterScenario.plainWrite(key(name), ClusterScenario.put(item));
             var reply =
                     leader(side)

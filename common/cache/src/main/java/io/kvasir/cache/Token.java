@@ -2,7 +2,6 @@ package io.kvasir.cache;
 
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TtlStatus;
@@ -78,13 +77,9 @@ public final class Token {
             return UNKNOWN;
         }
         // An item without the TTL attribute may still expire if the result is partial. That
-        // includes a local index that does not project the attribute, because it hides expired
-        // items regardless. A global index can hide them only by an attribute that it projects.
-        boolean partial =
-                projected
-                        || (order.isLocal()
-                                && order.index().orElseThrow().projection().kind()
-                                        != IndexProjection.Kind.ALL);
+        // includes an index that does not project the attribute, because it hides expired items
+        // regardless.
+        boolean partial = projected || !order.projects(List.of(attribute.get()));
         return all.stream()
                 .mapToLong(item -> seconds(item.get(attribute.get()), partial))
                 .min()

@@ -13,7 +13,10 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Capacity;
+import io.kvasir.model.table.Index;
+import io.kvasir.model.table.IndexProjection;
 import io.kvasir.model.table.ItemKeys;
+import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableClass;
 import io.kvasir.model.table.TableName;
@@ -274,6 +277,26 @@ class ReplyCacheTest {
 
     private void pass(long millis) {
         now += Duration.ofMillis(millis).toNanos();
+    }
+
+    @Test
+    void storesNoResultOfAGlobalIndexThatLacksTheTtlAttribute() {
+        start(reset(withTtl()));
+        Index index =
+                new Index(
+                        "keys",
+                        Index.Scope.GLOBAL,
+                        1,
+                        KeyspaceId.ofCounter(2),
+                        List.of(new KeySchema.KeyAttribute("sk", KeyType.S)),
+                        List.of(),
+                        IndexProjection.KEYS_ONLY,
+                        Capacity.OnDemand.UNLIMITED,
+                        Index.State.ACTIVE);
+        Token token =
+                new Token(token(KEY).feed(), 0, new ItemOrder(withTtl(), Optional.of(index)), 0, 0);
+
+        assertThat(token.expiresAt(Stream.of(KEY), 1, false)).isZero();
     }
 
     private Token token(Item key) {

@@ -232,7 +232,8 @@ public final class ActionExecutor {
                 replica.proposer()
                         .submit(
                                 SystemCommand.exclusive((state, nowMs, view) ->
-                                        Maintenance.setRules(state, keyspace, rules)));
+                                        Maintenance.setRules(
+                                                state, keyspace, rules, replicas.level())));
         // Report only if the rules were applied. Each report starts another round, so reporting a
         // failure would retry it in a loop without a pause.
         var _ =

@@ -96,7 +96,7 @@ final class FeedBatch {
                 batch.round.isFullForBackfill(hasClients)
                         ? Optional.of(Space.inner(Objects.requireNonNull(batch.last)).successor())
                         : Optional.empty();
-        batch.progress = new FeedProgress(from.index(), from.changes(), next);
+        batch.progress = from.withBackfill(next);
         return batch;
     }
 

@@ -1,12 +1,14 @@
 package io.kvasir.node.feed;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.index.IndexFeeds;
+import io.kvasir.node.partition.index.IndexedTtl;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.Mutation;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The proposer of one feed's entries in its partition's log: sessions, checkpoints and rewinds.
-/// Must not be called concurrently.
+/// The proposer of one feed's entries in its partition's log: sessions, checkpoints, rewinds and
+/// refreshes. Must not be called concurrently.
 final class FeedEntries {
     private static final Logger LOG = LoggerFactory.getLogger(FeedEntries.class);
 
@@ -83,6 +85,16 @@ final class FeedEntries {
                 replica.partition(),
                 index);
         return replica.proposer().submit((state, _, view) -> IndexFeeds.rewind(state, table, view));
+    }
+
+    /// Starts the refreshes that copy the TTL attribute into the table's indexes.
+    ///
+    /// @return whether that took effect
+    CompletableFuture<Boolean> refresh(Level level) {
+        return replica.proposer()
+                .submit(
+                        SystemCommand.exclusive(
+                                (state, _, _) -> IndexedTtl.refresh(state, table, level)));
     }
 
     /// The progress of the last checkpoint; empty if the index is gone.

@@ -241,12 +241,12 @@ final class FeedTurn {
                 : Next.CONTINUE;
     }
 
-    /// Publishes progress only after the backfill, since older items may be missing until then, and
-    /// only while there are no slow parts, which may lag until they rejoin the rest.
+    /// Publishes progress only after the first backfill, since older items may be missing until
+    /// then, and only while there are no slow parts, which may lag until they rejoin the rest.
     private void advanceWatermark(FeedBatch batch) {
         if (part == null
                 && excluded.isEmpty()
-                && batch.progress().backfillFrom().isEmpty()
+                && batch.progress().isFilled()
                 && fed.isInSameEpoch()) {
             feed.watermark.advance(session.epoch, batch.coveredVersion());
         }

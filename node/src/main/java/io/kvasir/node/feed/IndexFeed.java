@@ -1,5 +1,6 @@
 package io.kvasir.node.feed;
 
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.feed.FeedTurn.Next;
 import io.kvasir.node.feed.IndexPressure.Lag;
@@ -8,6 +9,7 @@ import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.partition.index.IndexedTtl;
 import io.kvasir.node.replica.Replica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The feed that keeps one global index up to date with one partition of its table. It runs on that
@@ -41,12 +44,12 @@ import org.jspecify.annotations.Nullable;
 ///   failed turn is repeated with the items' values at that time. There is at most one checkpoint a
 ///   second.
 /// - *Backfilling*: like *Delivering*, but turns alternate between changes and the items that
-///   predate the index.
+///   predate the index. [IndexedTtl] repeats the backfill to add the TTL attribute to entries.
 ///
 /// An index partition that is slow or unavailable becomes a [SlowPart]. It gets its own position
 /// and turns, in parallel with the rest, until it has caught up. A session ends with the leader's
-/// term, with a split or merge, and when the index reports a newer session. The next one starts
-/// from the last checkpoint.
+/// term, with a split, merge or repeated backfill, and when the index reports a newer session. The
+/// next one starts from the last checkpoint.
 ///
 /// These invariants hold:
 ///
@@ -73,6 +76,7 @@ final class IndexFeed {
     private final Semaphore slowTurnPermits;
     private final LongSupplier nanoTime;
     private final BooleanSupplier logIsFull;
+    private final Supplier<Level> level;
     private final SlowParts slow = new SlowParts();
     private final IndexWatermark watermark = new IndexWatermark();
     private final FeedLag lag;
@@ -97,6 +101,7 @@ final class IndexFeed {
             Semaphore slowTurnPermits,
             LongSupplier nanoTime,
             BooleanSupplier logIsFull,
+            Supplier<Level> level,
             long delayMs) {
         this.replica = replica;
         this.table = table;
@@ -106,6 +111,7 @@ final class IndexFeed {
         this.slowTurnPermits = slowTurnPermits;
         this.nanoTime = nanoTime;
         this.logIsFull = logIsFull;
+        this.level = level;
         this.lag = new FeedLag(slow, nanoTime);
         this.pressure = new IndexPressure(table, index, replica.proposer().indexBacklogs());
         this.entries = new FeedEntries(replica, table, index, nanoTime.getAsLong());
@@ -152,8 +158,12 @@ final class IndexFeed {
             stop();
             return CompletableFuture.completedFuture(Next.END);
         }
+        if (IndexedTtl.missing(fed.rules(), fed.index(), level.get()).isPresent()) {
+            return entries.refresh(level.get())
+                    .thenApply(done -> done ? Next.RETRY : Next.BACK_OFF);
+        }
         OpenSession open = session;
-        return open != null && open.isValidIn(fed.state().epoch(), term)
+        return open != null && open.term == term && open.isValidFor(fed)
                 ? deliver(fed, open, nowNanos)
                 : start(fed, term);
     }
@@ -267,7 +277,7 @@ final class IndexFeed {
 
     private CompletableFuture<Next> turn(SlowPart part, OpenSession open) {
         FedIndex fed = FedIndex.of(replica, table, index).orElse(null);
-        if (fed == null || open.isEnded() || !open.epoch.equals(fed.state().epoch())) {
+        if (fed == null || !open.isValidFor(fed)) {
             slow.onFailure(part, nanoTime.getAsLong());
             return CompletableFuture.completedFuture(Next.BACK_OFF);
         }

@@ -1,5 +1,6 @@
 package io.kvasir.node.feed;
 
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
@@ -68,6 +69,7 @@ public final class IndexFeeder implements IndexBarriers {
     private final LongSupplier logBytesMax;
     private final Duration lag;
     private volatile boolean logIsFull;
+    private volatile Level sweptLevel;
     private final AtomicLong measuredNanos;
     private int inFlight;
     private int failingInFlight;
@@ -114,13 +116,21 @@ public final class IndexFeeder implements IndexBarriers {
         this.nanoTime = nanoTime;
         this.logBytesMax = logBytesMax;
         this.lag = lag;
+        this.sweptLevel = replicas.level();
         this.measuredNanos = new AtomicLong(nanoTime.getAsLong());
         replicas.onIndexChanges(this::feed);
     }
 
     /// Drops the feeds of removed replicas, and starts those of replicas that predate this feeder.
-    /// Does not block.
+    /// A new cluster level wakes all feeds, because it can give idle ones work. Does not block.
     public void sweep() {
+        Level level = replicas.level();
+        if (!level.equals(sweptLevel)) {
+            sweptLevel = level;
+            for (Replica replica : replicas.all()) {
+                tablesToWake(replica).forEach(table -> feed(replica, new KeyspaceId(table)));
+            }
+        }
         replicas.all().forEach(this::feed);
         synchronized (this) {
             tasks.keySet().removeIf(this::isRemoved);
@@ -230,6 +240,7 @@ public final class IndexFeeder implements IndexBarriers {
                         slowTurnPermits,
                         nanoTime,
                         this::logIsFull,
+                        replicas::level,
                         lag.toMillis());
         Task task = new Task(new Id(replica.partition(), index), table, feed, nanoTime.getAsLong());
         tasks.computeIfAbsent(replica, _ -> new ConcurrentHashMap<>())

@@ -31,9 +31,14 @@ final class OpenSession {
         this.roundBegunNanos = nowNanos;
     }
 
-    /// Whether turns may still run in this session, given the partition's epoch and Raft term.
-    boolean isValidIn(Epoch currentEpoch, long currentTerm) {
-        return !isEnded && epoch.equals(currentEpoch) && term == currentTerm;
+    /// Whether turns may still run in this session.
+    boolean isValidFor(FedIndex fed) {
+        return !isEnded
+                && epoch.equals(fed.state().epoch())
+                && fed.stored()
+                        .map(FeedProgress::ttlAttribute)
+                        .orElse("")
+                        .equals(progress.ttlAttribute());
     }
 
     boolean isEnded() {

@@ -18,7 +18,24 @@ import java.util.stream.Stream;
 /// @param changes the position of the first change record not yet applied, as in
 ///   `ChangeRecord.position`
 /// @param backfillFrom the global key at which the backfill resumes; empty if it is complete
-public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> backfillFrom) {
+/// @param ttlAttribute the attribute that the feed copies into entries, as `IndexedTtl` explains;
+///   empty for none
+/// @param isFilled whether the first backfill is complete, so that any other only rewrites entries
+public record FeedProgress(
+        KeyspaceId index,
+        Bytes changes,
+        Optional<Bytes> backfillFrom,
+        String ttlAttribute,
+        boolean isFilled) {
+    public FeedProgress {
+        isFilled |= backfillFrom.isEmpty();
+    }
+
+    /// Creates the progress of a feed that copies no TTL attribute.
+    public FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> backfillFrom) {
+        this(index, changes, backfillFrom, "", false);
+    }
+
     /// Returns the progress of an index that a partition learns of at a version. Older change
     /// records do not concern it, and some replicas may have deleted them already.
     public static FeedProgress ofNewIndex(KeyspaceId index, long version) {
@@ -31,12 +48,24 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> back
     public static FeedProgress merged(FeedProgress left, FeedProgress right, Bytes from) {
         Optional<Bytes> rightFrom =
                 right.backfillFrom.map(next -> next.compareTo(from) < 0 ? from : next);
-        return new FeedProgress(
-                left.index, left.least(right).changes, left.backfillFrom.or(() -> rightFrom));
+        FeedProgress both = left.least(right).withBackfill(left.backfillFrom.or(() -> rightFrom));
+        return left.ttlAttribute.equals(right.ttlAttribute)
+                ? both
+                : both.copying(
+                        left.ttlAttribute.isEmpty() ? right.ttlAttribute : left.ttlAttribute);
+    }
+
+    /// Returns this progress with a new backfill, which copies another TTL attribute.
+    public FeedProgress copying(String attribute) {
+        return new FeedProgress(index, changes, Optional.of(Bytes.EMPTY), attribute, isFilled);
+    }
+
+    public FeedProgress withBackfill(Optional<Bytes> from) {
+        return new FeedProgress(index, changes, from, ttlAttribute, isFilled);
     }
 
     public FeedProgress withChanges(Bytes position) {
-        return new FeedProgress(index, position, backfillFrom);
+        return new FeedProgress(index, position, backfillFrom, ttlAttribute, isFilled);
     }
 
     /// Whether the position lies beyond a partition's version, so that its next writes would be
@@ -58,7 +87,11 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> back
                 Stream.concat(backfillFrom.stream(), other.backfillFrom.stream())
                         .min(Comparator.naturalOrder());
         return new FeedProgress(
-                index, changes.compareTo(other.changes) < 0 ? changes : other.changes, next);
+                index,
+                changes.compareTo(other.changes) < 0 ? changes : other.changes,
+                next,
+                ttlAttribute,
+                isFilled && other.isFilled);
     }
 
     /// Estimates the share, 0 to 1, of the partition's items that the backfill has covered.
@@ -83,7 +116,9 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> back
                 io.kvasir.proto.internal.v1.FeedProgress.newBuilder()
                         .setIndex(index.value())
                         .setChanges(ItemCodec.toWire(changes))
-                        .setWalked(backfillFrom.isEmpty());
+                        .setWalked(backfillFrom.isEmpty())
+                        .setTtlAttribute(ttlAttribute)
+                        .setRefreshing(isFilled && backfillFrom.isPresent());
         backfillFrom.ifPresent(next -> wire.setWalkNext(ItemCodec.toWire(next)));
         return wire.build();
     }
@@ -94,6 +129,8 @@ public record FeedProgress(KeyspaceId index, Bytes changes, Optional<Bytes> back
                 ItemCodec.fromWire(wire.getChanges()),
                 wire.getWalked()
                         ? Optional.empty()
-                        : Optional.of(ItemCodec.fromWire(wire.getWalkNext())));
+                        : Optional.of(ItemCodec.fromWire(wire.getWalkNext())),
+                wire.getTtlAttribute(),
+                wire.getRefreshing());
     }
 }

@@ -62,7 +62,9 @@ public final class Reader {
         /// @param attribute the TTL attribute of the entry's item
         static Hidden by(String attribute, long nowSeconds) {
             TtlRule rule = TtlRule.by(attribute);
-            return (key, item) -> rule.isExpired(item.attributes(), nowSeconds);
+            return (key, item) ->
+                    rule.isExpired(item.attributes(), nowSeconds)
+                            || rule.isExpired(item.ttl(), nowSeconds);
         }
     }
 

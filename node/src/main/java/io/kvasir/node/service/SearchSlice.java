@@ -93,9 +93,7 @@ final class SearchSlice {
         if (threshold.isEmpty() || distance.compare(score, threshold.getAsDouble()) <= 0) {
             StoredItem stored = StoredItem.decode(key, value);
             VectorEntry entry = new VectorEntry(stored.attributes());
-            if (passes(
-                    key,
-                    new StoredItem(stored.version(), stored.sizeBytes(), entry.attributes()))) {
+            if (passes(key, stored.withAttributes(entry.attributes()))) {
                 keep(new Nearest.Match<>(Space.inner(key), score, entry));
             }
         }

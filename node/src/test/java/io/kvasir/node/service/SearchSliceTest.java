@@ -28,6 +28,7 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.VectorMatch;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class SearchSliceTest {
@@ -46,7 +47,8 @@ class SearchSliceTest {
     private static final TableRules RULES =
             new TableRules(1, Optional.empty(), List.of(INDEX), List.of("k"));
 
-    /// Has the entries of items with the vectors 0 to `items - 1`, in that order.
+    /// Has the entries of items with the vectors 0 to `items - 1`, in that order. They expire at
+    /// those seconds.
     private record Store(int items, int padding) implements StoreReader {
         @Override
         public Lookup get(Bytes key, Tier tier) {
@@ -77,11 +79,20 @@ class SearchSliceTest {
                 more =
                         visitor.visit(
                                 key,
-                                new StoredItem(1, entry.sizeBytes(), entry.attributes())
+                                new StoredItem(
+                                                1,
+                                                entry.sizeBytes(),
+                                                entry.attributes(),
+                                                0,
+                                                expiringAt(i))
                                         .encode(key));
             }
             return ScanEnd.COMPLETE;
         }
+    }
+
+    private static Bytes expiringAt(int seconds) {
+        return ItemCodec.fromWire(ItemCodec.toBytes(Item.of("until", AttributeValue.of(seconds))));
     }
 
     private static RangeRead.Builder search(int topK, float... vector) {
@@ -110,6 +121,26 @@ class SearchSliceTest {
                 .map(VectorMatch::getScore)
                 .containsExactly(0.0, 1.0, 1.0);
         assertThat(slice.getLastKey().isEmpty()).isTrue();
+    }
+
+    @Test
+    void hidesEntriesByTheirCopyOfTheTtlAttribute() {
+        Reader reader = new Reader(new ExpressionBinder());
+        Function<String, List<VectorMatch>> matches =
+                attribute ->
+                        reader.range(
+                                        new Store(5, 0),
+                                        search(2, 0).build(),
+                                        KeyRange.ALL,
+                                        Tier.DISK,
+                                        Reader.Hidden.by(attribute, 2))
+                                .orElseThrow()
+                                .getMatchesList();
+
+        assertThat(matches.apply("until")).map(VectorMatch::getScore).containsExactly(3.0, 4.0);
+        assertThat(matches.apply("other")).map(VectorMatch::getScore).containsExactly(0.0, 1.0);
+        assertThat(ItemCodec.fromBytes(matches.apply("until").getFirst().getItem()).attributes())
+                .containsOnlyKeys("x");
     }
 
     @Test

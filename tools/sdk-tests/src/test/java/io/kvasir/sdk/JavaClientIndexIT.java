@@ -152,7 +152,9 @@ class JavaClientIndexIT {
             own.createTable(
                     "sessions",
                     KeySchema.of("id", KeyType.S),
-                    List.of(TableIndex.global("by-user", "user", KeyType.S)));
+                    List.of(
+                            TableIndex.global("by-user", "user", KeyType.S),
+                            TableIndex.global("keys", "user", KeyType.S).showingOnly()));
             own.updateExpiry("sessions", Optional.of("until"));
             Item lasting = session("lasting", Instant.now().getEpochSecond() + 3_600);
             own.put(PutItem.into("sessions", lasting));
@@ -162,11 +164,17 @@ class JavaClientIndexIT {
             // API, which shows it until deletion, still returns it afterwards.
             await().atMost(WAIT)
                     .untilAsserted(() -> {
+                        own.put(PutItem.into("sessions", session("over", Long.MAX_VALUE)));
+                        assertThat(own.query(ofUser.index("keys").strong()).items()).hasSize(2);
                         own.put(
                                 PutItem.into(
                                         "sessions",
                                         session("over", Instant.now().getEpochSecond() - 2)));
                         assertThat(own.query(ofUser.strong()).items()).containsExactly(lasting);
+                        assertThat(own.query(ofUser.index("keys").strong()).items())
+                                .containsExactly(
+                                        Item.of("id", AttributeValue.of("lasting"))
+                                                .with("user", AttributeValue.of("nina")));
                         assertThat(
                                         aws.scan(scan ->
                                                         scan.tableName("sessions")

@@ -112,6 +112,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The cluster stores what it needs to notice that its disks went back in time.
     public static final Level REVERTED_DISKS = new Level(12);
 
+    /// The entries of global indexes hold their items' TTL attribute, even if it is not projected.
+    public static final Level INDEXED_TTL = REVERTED_DISKS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = REVERTED_DISKS;
 

@@ -56,7 +56,8 @@ public record FeedStep(
                                 new IndexEntry(
                                         ItemCodec.fromWire(entry.getKey()),
                                         ItemCodec.fromWire(entry.getItem()),
-                                        entry.getSizeBytes()))
+                                        entry.getSizeBytes(),
+                                        ItemCodec.fromWire(entry.getTtl())))
                         .toList(),
                 wire.getDeletesList().stream().map(ItemCodec::fromWire).toList());
     }
@@ -72,7 +73,8 @@ public record FeedStep(
                 wire.addPutsBuilder()
                         .setKey(ItemCodec.toWire(entry.key()))
                         .setItem(ItemCodec.toWire(entry.attributes()))
-                        .setSizeBytes(entry.sizeBytes()));
+                        .setSizeBytes(entry.sizeBytes())
+                        .setTtl(ItemCodec.toWire(entry.ttl())));
         deletes.forEach(entry -> wire.addDeletes(ItemCodec.toWire(entry)));
         return wire;
     }

@@ -11,6 +11,7 @@ import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.format.ByteReader;
 import io.kvasir.node.partition.format.ByteWriter;
+import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.node.store.Checksum;
@@ -54,7 +55,13 @@ public final class FeedEvaluator {
         mutations.add(new Mutation.Put(numberKey, Checksum.seal(numberKey, number)));
         for (IndexEntry entry : step.puts()) {
             Bytes key = Space.ITEM.key(entry.key());
-            StoredItem item = new StoredItem(version, entry.sizeBytes(), entry.attributes());
+            StoredItem item =
+                    new StoredItem(
+                            version,
+                            entry.sizeBytes(),
+                            entry.attributes(),
+                            Stamp.LOCAL,
+                            entry.ttl());
             mutations.add(new Mutation.Put(key, item.encode(key)));
         }
         step.deletes()

@@ -13,6 +13,7 @@ import io.kvasir.node.partition.format.KeyState;
 import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.IndexEntry;
+import io.kvasir.node.partition.index.IndexedTtl;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.stream.LoggedChange;
 import io.kvasir.node.partition.stream.StreamRule;
@@ -178,7 +179,8 @@ public final class ItemChanges {
         for (Index index : rules.globalIndexes()) {
             if (oldItem != null
                     && newItem != null
-                    && IndexEntry.isSameIn(rules, index, oldItem, newItem)) {
+                    && IndexEntry.isSameIn(rules, index, oldItem, newItem)
+                    && IndexedTtl.isSameIn(rules, index, oldItem, newItem)) {
                 continue;
             }
             Optional<Bytes> old = entry(index, globalKey, oldItem);

@@ -5,16 +5,21 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /// The stored form of an item: checksum (4 B), format (1), flags (1), origin region (2), version
-/// (8), size (4), attributes (a serialized `kvasir.v1.Item`).
+/// (8), size (4), attributes (a serialized `kvasir.v1.Item`). With the flag `HAS_TTL`, `ttl` and
+/// its length (4) follow.
 ///
 /// @param version the hybrid time of the write
 /// @param sizeBytes the size by DynamoDB's rules
 /// @param origin the number of the region that accepted the write; 0 for this cluster
-public record StoredItem(long version, int sizeBytes, Bytes attributes, int origin) {
+/// @param ttl in the entry of a global index that does not project the TTL attribute, a serialized
+///   item with only that attribute; otherwise empty
+public record StoredItem(long version, int sizeBytes, Bytes attributes, int origin, Bytes ttl) {
     private static final int FORMAT = 1;
     private static final int NO_FLAGS = 0;
+    private static final int HAS_TTL = 1;
 
     public static final int HEADER_BYTES = Checksum.BYTES + 1 + 1 + 2 + Long.BYTES + Integer.BYTES;
 
@@ -23,17 +28,27 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes, int orig
         this(version, sizeBytes, attributes, Stamp.LOCAL);
     }
 
+    /// Creates an item of a table.
+    public StoredItem(long version, int sizeBytes, Bytes attributes, int origin) {
+        this(version, sizeBytes, attributes, origin, Bytes.EMPTY);
+    }
+
+    public StoredItem withAttributes(Bytes other) {
+        return new StoredItem(version, sizeBytes, other, origin, ttl);
+    }
+
     public Stamp stamp() {
         return new Stamp(version, origin, false);
     }
 
     /// @param key the store key of the value, which the checksum covers
     public Bytes encode(Bytes key) {
-        byte[] value =
-                new ByteWriter(HEADER_BYTES + attributes.length())
+        int ttlBytes = ttl.isEmpty() ? 0 : ttl.length() + Integer.BYTES;
+        ByteWriter value =
+                new ByteWriter(HEADER_BYTES + attributes.length() + ttlBytes)
                         .skip(Checksum.BYTES)
                         .octet(FORMAT)
-                        .octet(NO_FLAGS)
+                        .octet(ttl.isEmpty() ? NO_FLAGS : HAS_TTL)
                         .octet(origin >> 8)
                         .octet(origin)
                         .fixed64(version)
@@ -41,9 +56,12 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes, int orig
                         .octet(sizeBytes >> 16)
                         .octet(sizeBytes >> 8)
                         .octet(sizeBytes)
-                        .raw(attributes)
-                        .toArray();
-        return Checksum.seal(key, value);
+                        .raw(attributes);
+        if (!ttl.isEmpty()) {
+            byte[] length = ByteBuffer.allocate(Integer.BYTES).putInt(ttl.length()).array();
+            value.raw(ttl).raw(Bytes.ofOwned(length));
+        }
+        return Checksum.seal(key, value.toArray());
     }
 
     /// Reads the size from a value's header without verifying the checksum.
@@ -59,11 +77,18 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes, int orig
             throw new CorruptionException(
                     "the item under " + GlobalKey.shown(key) + " has the unknown format " + format);
         }
-        reader.skip(1);
+        int flags = reader.octet();
         int origin = reader.octet() << 8 | reader.octet();
         long version = reader.fixed64();
         int size =
                 reader.octet() << 24 | reader.octet() << 16 | reader.octet() << 8 | reader.octet();
-        return new StoredItem(version, size, reader.rest(), origin);
+        Bytes rest = reader.rest();
+        if ((flags & HAS_TTL) == 0) {
+            return new StoredItem(version, size, rest, origin);
+        }
+        int ttlEnd = rest.length() - Integer.BYTES;
+        int ttlStart = ttlEnd - ByteBuffer.wrap(rest.array()).getInt(ttlEnd);
+        Bytes ttl = Bytes.ofOwned(Arrays.copyOfRange(rest.array(), ttlStart, ttlEnd));
+        return new StoredItem(version, size, rest.first(ttlStart), origin, ttl);
     }
 }

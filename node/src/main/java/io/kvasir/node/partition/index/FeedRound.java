@@ -66,9 +66,14 @@ public final class FeedRound {
         Optional<IndexEntry> entry =
                 stored == null
                         ? Optional.empty()
-                        : IndexEntry.of(rules, index, globalKey, StoredItem.decode(key, stored));
+                        : entry(globalKey, StoredItem.decode(key, stored));
         bytes += entry.map(IndexEntry::bytes).orElse(0L);
         currentEntries.put(globalKey, entry);
+    }
+
+    private Optional<IndexEntry> entry(Bytes globalKey, StoredItem item) {
+        return IndexEntry.of(rules, index, globalKey, item)
+                .map(entry -> entry.withTtl(IndexedTtl.of(rules, index, item)));
     }
 
     /// Whether further items must go into the next round.

@@ -30,7 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// @param key the entry's global key, or the pointer of a local index
 /// @param attributes the projected attributes, as a serialized `kvasir.v1.Item` or a [VectorEntry]
 /// @param sizeBytes the size by DynamoDB's rules
-public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
+/// @param ttl see [IndexedTtl#of]
+public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes, Bytes ttl) {
+    /// Creates an entry that has only projected attributes.
+    public IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
+        this(key, attributes, sizeBytes, Bytes.EMPTY);
+    }
+
     /// @param rules the rules of the item's table
     /// @param itemKey the item's global key
     /// @return empty if the item is not in the index
@@ -105,6 +111,16 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
                                         item.attributes(), other.attributes(), name));
     }
 
+    /// Whether an index projects an attribute.
+    static boolean projects(TableRules rules, Index index, String attribute) {
+        return index.projection().kind() == IndexProjection.Kind.ALL
+                || projectedNames(rules, index).contains(attribute);
+    }
+
+    IndexEntry withTtl(Bytes other) {
+        return new IndexEntry(key, attributes, sizeBytes, other);
+    }
+
     /// Returns the names of the projected attributes of an index whose projection is not `ALL`.
     private static SequencedSet<String> projectedNames(TableRules rules, Index index) {
         SequencedSet<String> names = new LinkedHashSet<>(rules.keyAttributes());
@@ -130,6 +146,6 @@ public record IndexEntry(Bytes key, Bytes attributes, int sizeBytes) {
     }
 
     long bytes() {
-        return (long) key.length() + attributes.length();
+        return (long) key.length() + attributes.length() + ttl.length();
     }
 }

@@ -80,7 +80,11 @@ public final class IndexFeeds {
         TableRules rules = TableRules.of(table, view);
         List<FeedProgress> feeds = new ArrayList<>();
         for (FeedProgress each : rules.feeds()) {
-            feeds.add(each.index().equals(reached.index()) ? reached : each);
+            // A checkpoint from before a refresh began must not end it.
+            boolean isReplaced =
+                    each.index().equals(reached.index())
+                            && each.ttlAttribute().equals(reached.ttlAttribute());
+            feeds.add(isReplaced ? reached : each);
         }
         return state.epoch().equals(epoch)
                         && !reached.isAheadOf(state.hybridTime())

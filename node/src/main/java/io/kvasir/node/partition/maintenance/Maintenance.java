@@ -1,6 +1,7 @@
 package io.kvasir.node.partition.maintenance;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -13,6 +14,7 @@ import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.evaluation.TokenRecord;
 import io.kvasir.node.partition.format.RangeData;
 import io.kvasir.node.partition.index.IndexFeeds;
+import io.kvasir.node.partition.index.IndexedTtl;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.partition.transaction.TransactionName;
 import io.kvasir.node.partition.transaction.TransactionRecord;
@@ -54,6 +56,13 @@ public final class Maintenance {
     /// entry, so that all later evaluations use them.
     public static List<Mutation> setRules(
             PartitionState state, KeyspaceId keyspace, TableRules assigned) {
+        return setRules(state, keyspace, assigned, Level.FIRST);
+    }
+
+    /// Also starts the refreshes of [IndexedTtl] that the level allows, so that the rules are not
+    /// settled before them. Otherwise the feeds start them a moment later.
+    public static List<Mutation> setRules(
+            PartitionState state, KeyspaceId keyspace, TableRules assigned, Level level) {
         Optional<TableRules> known = state.tables().rules(keyspace);
         if (state.isDropped(keyspace)
                 || known.filter(rules -> rules.version() >= assigned.version()).isPresent()) {
@@ -75,7 +84,7 @@ public final class Maintenance {
                                 isSame
                                         ? rule.walkedTo(before.orElseThrow().walk())
                                         : rule.fromTheStart());
-        mutations.add(
+        TableRules applied =
                 assigned.with(ttl)
                         .with(assigned.bulk().appliedTo(keyspace, List.of(state)))
                         .with(IndexFeeds.under(state, assigned, known))
@@ -85,8 +94,8 @@ public final class Maintenance {
                                         state,
                                         keyspace,
                                         assigned.streams(),
-                                        known.map(TableRules::streams).orElse(TableStreams.NONE)))
-                        .mutation(keyspace));
+                                        known.map(TableRules::streams).orElse(TableStreams.NONE)));
+        mutations.add(IndexedTtl.refreshing(applied, level).mutation(keyspace));
         return mutations;
     }
 

@@ -3,6 +3,7 @@ package io.kvasir.node.partition.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.item.ItemSize;
@@ -21,6 +22,7 @@ import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.FeedSession;
 import io.kvasir.node.partition.MemoryReplica;
 import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.EvaluationContext;
@@ -252,10 +254,61 @@ class IndexFeedsTest {
                                 caughtUp.keyspace(), ChangeRecord.position(version)));
     }
 
-    private void advance(Index index, Bytes position) {
-        FeedProgress reached = new FeedProgress(index.keyspace(), position, Optional.empty());
+    @Test
+    void ttlAttributeThatIsNotProjectedStaysCurrentInTheIndex() {
+        Item item = item("red", "x", "x").with("until", AttributeValue.of(1));
+        put(item);
+        FeedProgress withoutTtl = feed().withBackfill(Optional.empty());
+        checkpoint(withoutTtl);
+
+        setTtl(2, Optional.of("until"));
+        checkpoint(withoutTtl);
+        assertThat(replica.state.tables().rules(TABLE).orElseThrow().isSettled()).isFalse();
+        assertThat(put(item.with("former", AttributeValue.of(1))))
+                .as("during the refresh")
+                .hasSize(1);
+
+        checkpoint(feed().withBackfill(Optional.empty()));
+        assertThat(put(item.with("former", AttributeValue.of(2)))).isEmpty();
+        assertThat(put(item.with("until", AttributeValue.of(2)))).hasSize(1);
+
+        setTtl(3, Optional.empty());
+        assertThat(put(item.with("until", AttributeValue.of(3)))).as("without TTL").hasSize(1);
+    }
+
+    @Test
+    void projectedTtlAttributeIsNotCopied() {
+        checkpoint(feed().withBackfill(Optional.empty()));
+        FeedProgress before = feed();
+
+        setTtl(2, Optional.of("shown"));
+
+        assertThat(feed()).isEqualTo(before);
+    }
+
+    private void setTtl(long rulesVersion, Optional<String> attribute) {
+        var rules =
+                new TableRules(
+                        rulesVersion, attribute.map(TtlRule::by), List.of(INDEX), List.of("id"));
+        replica.log(Maintenance.setRules(replica.state, TABLE, rules, Level.INDEXED_TTL));
+        TableRules applied = replica.state.tables().rules(TABLE).orElseThrow();
+        replica.log(
+                List.of(
+                        applied.with(applied.ttl().map(ttl -> ttl.walkedTo(Optional.empty())))
+                                .mutation(TABLE)));
+    }
+
+    private FeedProgress feed() {
+        return IndexFeeds.progress(replica.state, TABLE).getFirst();
+    }
+
+    private void checkpoint(FeedProgress reached) {
         replica.log(
                 IndexFeeds.advance(replica.state, Epoch.FIRST, TABLE, reached, replica.store::get));
+    }
+
+    private void advance(Index index, Bytes position) {
+        checkpoint(new FeedProgress(index.keyspace(), position, Optional.empty()));
     }
 
     /// Returns the replica's store, whose scans add the keys that they visit to a list.
