@@ -261,7 +261,7 @@ final class ReplicaHost {
                 new ChangeLogQuota(
                         replicas.all(),
                         disk::changeLogBytesMax,
-                        () -> disk.monitor().pressure() != DiskPressure.NONE,
+                        () -> disk.monitor().pressure().isAtLeast(DiskPressure.FULL),
                         peers::trim);
         new NodeMetrics(runtime.registry(), replicas).bind(indexes, cluster.clock(), probes, quota);
         ScheduledExecutorService changes = threads.loop("change-sweep-");

@@ -15,18 +15,31 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The limit on the disk space of a node's streams and change logs. Above it, the largest of them
 /// lose their oldest changes before their retention ends. Every replica checks its own disk, and
 /// the partition's leader trims. Blocks on disk I/O.
+///
+/// After a split, both halves hold all earlier changes of the table that it cut, until each has
+/// deleted the other's. A merge copies changes too. Such *mixed* records must not cost anyone
+/// changes that fit before:
+///
+/// - They are not counted while the disk accepts writes, because the copies will soon be gone.
+/// - On a full disk, compactions may fail to remove the copies. Mixed records then count once for
+///   each table, never once for each replica.
+/// - Copies overstate the space that discarding would free, and so raise the default limit. On a
+///   full disk, the mixed logs are held to the limit without them. Other logs never pay for copies.
 public final class ChangeLogQuota {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLogQuota.class);
 
@@ -42,7 +55,7 @@ public final class ChangeLogQuota {
     private final Collection<Replica> replicas;
     private final Map<Replica, ChangeLogSizes> measured = new LinkedHashMap<>();
     private final LongUnaryOperator bytesMax;
-    private final BooleanSupplier isDiskShort;
+    private final BooleanSupplier isDiskFull;
     private final Leaders leaders;
     private final LongAdder trims = new LongAdder();
     private volatile long bytes;
@@ -56,12 +69,13 @@ public final class ChangeLogQuota {
 
     /// @param replicas a live view of the node's replicas
     /// @param bytesMax returns the limit, given the space that all change records take
+    /// @param isDiskFull whether the node rejects writes for lack of space
     public ChangeLogQuota(
             Collection<Replica> replicas,
             LongUnaryOperator bytesMax,
-            BooleanSupplier isDiskShort,
+            BooleanSupplier isDiskFull,
             Leaders leaders) {
-        this.isDiskShort = isDiskShort;
+        this.isDiskFull = isDiskFull;
         this.replicas = replicas;
         this.bytesMax = bytesMax;
         this.leaders = leaders;
@@ -92,41 +106,86 @@ public final class ChangeLogQuota {
         try {
             measured.keySet().retainAll(new HashSet<>(replicas));
             replicas.forEach(replica -> measure(replica, ChangeLogSizes::update));
-            if (total() > limit()) {
+            boolean isFull = isDiskFull.getAsBoolean();
+            bytes = sum(ChangeLogSizes::bytes);
+            if (isFull || bytes > bytesMax.applyAsLong(sum(ChangeLogSizes::storedBytes))) {
                 // Measure again first, so that no changes are discarded because of an outdated
                 // size.
                 replicas.forEach(replica -> measure(replica, ChangeLogSizes::refresh));
-            }
-            bytes = total();
-            long limit = limit();
-            if (bytes > limit) {
-                List<Log> logs =
-                        measured.values().stream().flatMap(sizes -> sizes.logs().stream()).toList();
-                long each =
-                        largestAllowed(
-                                logs.stream().map(Log::bytes).toList(),
-                                (long) (TRIMMED_TO * limit));
-                logs.stream().filter(log -> log.bytes() > each).forEach(log -> shorten(log, each));
+                enforce(isFull);
             }
         } catch (StoreClosedException e) {
             LOG.debug("a replica was removed while change logs were measured");
         }
     }
 
-    private long limit() {
-        return bytesMax.applyAsLong(
-                measured.values().stream().mapToLong(ChangeLogSizes::storedBytes).sum());
+    /// A log, and the part of its mixed records that counts toward the limit, from 0 to 1.
+    private record Counted(Log log, double mixedShare) {
+        long bytes() {
+            return log.bytes() + (long) (mixedShare * log.mixedBytes());
+        }
+
+        long bytesFrom(long version) {
+            long all = log.bytesFrom(version);
+            return version >= log.firstOwn()
+                    ? all
+                    : log.bytes() + (long) (mixedShare * (all - log.bytes()));
+        }
     }
 
-    private long total() {
-        return measured.values().stream().mapToLong(ChangeLogSizes::bytes).sum();
+    private void enforce(boolean isFull) {
+        List<Log> logs =
+                measured.values().stream().flatMap(sizes -> sizes.logs().stream()).toList();
+        Map<KeyspaceId, List<Log>> byTable =
+                logs.stream().collect(Collectors.groupingBy(Log::table));
+        List<Counted> counted =
+                logs.stream()
+                        .map(log ->
+                                new Counted(
+                                        log,
+                                        isFull && log.mixedBytes() > 0
+                                                ? mixedShare(
+                                                        byTable.getOrDefault(
+                                                                log.table(), List.of()))
+                                                : 0))
+                        .toList();
+        List<Long> sizes = counted.stream().map(Counted::bytes).toList();
+        bytes = sizes.stream().mapToLong(Long::longValue).sum();
+        long stored = sum(ChangeLogSizes::storedBytes);
+        long copies = logs.stream().mapToLong(log -> log.bytes() + log.mixedBytes()).sum() - bytes;
+        long allowed = allowed(sizes, stored);
+        long allowedIfMixed = isFull ? allowed(sizes, stored - copies) : allowed;
+        for (Counted each : counted) {
+            long most = each.log.mixedBytes() > 0 ? allowedIfMixed : allowed;
+            if (each.bytes() > most) {
+                shorten(each, most);
+            }
+        }
+    }
+
+    /// The share of a table's mixed records that cannot be copies of each other, or of its other
+    /// logs on this node.
+    private static double mixedShare(List<Log> ofTable) {
+        LongSummaryStatistics mixed =
+                ofTable.stream().mapToLong(Log::mixedBytes).summaryStatistics();
+        long clean =
+                ofTable.stream().filter(log -> log.mixedBytes() == 0).mapToLong(Log::bytes).sum();
+        return (double) Math.max(0, mixed.getMax() - clean) / mixed.getSum();
+    }
+
+    /// The size to which each log must shrink, if all change records take `storedBytes`.
+    private long allowed(List<Long> sizes, long storedBytes) {
+        long limit = bytesMax.applyAsLong(storedBytes);
+        return bytes > limit ? largestAllowed(sizes, (long) (TRIMMED_TO * limit)) : Long.MAX_VALUE;
+    }
+
+    private long sum(ToLongFunction<ChangeLogSizes> size) {
+        return measured.values().stream().mapToLong(size).sum();
     }
 
     private void measure(Replica replica, Consumer<ChangeLogSizes> how) {
         try {
-            how.accept(
-                    measured.computeIfAbsent(
-                            replica, _ -> new ChangeLogSizes(replica, isDiskShort)));
+            how.accept(measured.computeIfAbsent(replica, _ -> new ChangeLogSizes(replica)));
         } catch (CorruptionException e) {
             replica.quarantine(e);
         }
@@ -146,13 +205,14 @@ public final class ChangeLogQuota {
         return Long.MAX_VALUE;
     }
 
-    private void shorten(Log log, long allowedBytes) {
+    private void shorten(Counted counted, long allowedBytes) {
+        Log log = counted.log;
         Replica replica = log.replica();
         long tooEarly = log.first();
         long version = replica.state().hybridTime();
         while (version - tooEarly > 1) {
             long middle = tooEarly + (version - tooEarly) / 2;
-            if (log.bytesFrom(middle) > allowedBytes) {
+            if (counted.bytesFrom(middle) > allowedBytes) {
                 tooEarly = middle;
             } else {
                 version = middle;
@@ -163,7 +223,7 @@ public final class ChangeLogQuota {
                         + " them {}; those before {} are discarded",
                 replica.partition(),
                 log.table(),
-                log.bytes(),
+                counted.bytes(),
                 allowedBytes,
                 Instant.ofEpochMilli(HybridTime.millis(version)));
         trims.increment();

@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The sizes of the changes that one replica retains, by table. A table is measured when it is
@@ -22,7 +21,6 @@ final class ChangeLogSizes {
     private static final SweepTrigger TRIGGER = SweepTrigger.onPut(Space.CHANGE);
 
     private final Replica replica;
-    private final BooleanSupplier isDiskShort;
     private final Map<KeyspaceId, Log> logs = new LinkedHashMap<>();
     private long bytes;
     private long storedBytes;
@@ -36,14 +34,19 @@ final class ChangeLogSizes {
 
     /// The retained changes of one table.
     ///
-    /// @param first the lowest version that is counted
+    /// @param first the lowest retained version
+    /// @param firstOwn the version from which all records are the replica's own
+    /// @param bytes the size from `firstOwn` on
+    /// @param mixedBytes the size before it, which includes copies of another partition's changes
     /// @param storedBytes the space of all its records, including obsolete ones
     /// @param sinceRound the update since which that space is unchanged
     record Log(
             Replica replica,
             KeyspaceId table,
             long first,
+            long firstOwn,
             long bytes,
+            long mixedBytes,
             long storedBytes,
             long sinceRound) {
         long bytesFrom(long version) {
@@ -51,8 +54,7 @@ final class ChangeLogSizes {
         }
     }
 
-    ChangeLogSizes(Replica replica, BooleanSupplier isDiskShort) {
-        this.isDiskShort = isDiskShort;
+    ChangeLogSizes(Replica replica) {
         this.replica = replica;
         this.settled = replica.state();
     }
@@ -113,26 +115,25 @@ final class ChangeLogSizes {
         boolean isMixed =
                 KeyRanges.sharedTables(state.range()).contains(table)
                         && StraySweeps.mayHoldAny(replica.store(), state);
-        long first = Math.max(retained.getAsLong(), isMixed ? firstCounted(state) : 0);
+        long first = retained.getAsLong();
+        long firstOwn = Math.max(first, isMixed ? firstOwn(state) : 0);
         long stored = bytesFrom(replica, table, 0);
         if (stored == 0) {
             return DueQueue.NEVER;
         }
         long since = before != null && before.storedBytes == stored ? before.sinceRound : round;
-        Log log = new Log(replica, table, first, bytesFrom(replica, table, first), stored, since);
+        long own = bytesFrom(replica, table, firstOwn);
+        long mixed = isMixed ? Math.max(0, bytesFrom(replica, table, first) - own) : 0;
+        Log log = new Log(replica, table, first, firstOwn, own, mixed, stored, since);
         logs.put(table, log);
         bytes += log.bytes;
         storedBytes += stored;
         return isMixed ? DueQueue.NOW : round + (round - since);
     }
 
-    /// The first version to count in a log that also has copies of another partition's changes, as
-    /// after a split or during a merge. Counting the copies in both partitions would overstate the
-    /// total, and discard changes that fit the quota. They count only when disk space is short.
-    private long firstCounted(PartitionState state) {
-        if (isDiskShort.getAsBoolean()) {
-            return 0;
-        }
+    /// The version after the last possible copy of another partition's changes, which a log has
+    /// after a split or during a merge.
+    private long firstOwn(PartitionState state) {
         return state.merging().isPresent() ? Long.MAX_VALUE : settled.hybridTime() + 1;
     }
 

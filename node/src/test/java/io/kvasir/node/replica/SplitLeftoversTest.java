@@ -9,6 +9,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
@@ -76,7 +77,7 @@ class SplitLeftoversTest {
     private final List<Replica> replicas = new ArrayList<>();
     private final ChangeLogQuota quota =
             new ChangeLogQuota(
-                    replicas, _ -> LOG_BYTES * 33 / 10, () -> this.isDiskShort, (_, _, _, _) -> {});
+                    replicas, _ -> LOG_BYTES * 33 / 10, () -> this.isDiskFull, (_, _, _, _) -> {});
 
     @TempDir Path directory;
     private RocksNodeStore stores;
@@ -85,7 +86,7 @@ class SplitLeftoversTest {
     private Replica parent;
     private long version = HybridTime.ofMillis(NOW_MS);
     private int reads;
-    private boolean isDiskShort;
+    private boolean isDiskFull;
 
     @BeforeEach
     void fill() {
@@ -143,9 +144,13 @@ class SplitLeftoversTest {
     }
 
     private Replica run(PartitionStateMachine on) {
-        ReplicatedLog leaderless =
-                proxy(ReplicatedLog.class, (_, _, _) -> new Leadership(2, Optional.empty(), false));
-        replicas.add(new Replica(null, on, leaderless, null, null, (_, _) -> null));
+        ReplicatedLog following =
+                proxy(
+                        ReplicatedLog.class,
+                        (_, _, _) ->
+                                new Leadership(
+                                        2, Optional.of(ReplicaId.parse("other.disk")), false));
+        replicas.add(new Replica(null, on, following, null, null, (_, _) -> null));
         return replicas.getLast();
     }
 
@@ -358,13 +363,37 @@ class SplitLeftoversTest {
     }
 
     @Test
-    void quotaCountsUncompactedCopiesOnlyWhileTheDiskIsShort() {
-        finish(logSplit());
+    void splitOnAFullDiskDiscardsNoChangesThatFitTheQuota() {
+        isDiskFull = true;
+        Replica child = finish(logSplit());
         clean(parent, (_, _) -> false);
+        assertThat(quota.bytes()).isBetween(LOG_BYTES * 29 / 10, LOG_BYTES * 31 / 10);
+        clean(parent, reclaimer);
+        assertThat(quota.bytes()).isBetween(LOG_BYTES * 29 / 10, LOG_BYTES * 31 / 10);
+        clean(child, reclaimer);
         assertThat(quota.trims()).isZero();
-        isDiskShort = true;
-        quota.sweep();
-        assertThat(quota.trims()).isPositive();
+    }
+
+    @Test
+    void onlyTheSplitTablePaysForCopiesThatAFullDiskCannotCompact() {
+        List<KeyspaceId> trimmed = new ArrayList<>();
+        ChangeLogQuota byDefault =
+                new ChangeLogQuota(
+                        replicas,
+                        stored ->
+                                ChangeLogQuota.defaultLimit(10 * LOG_BYTES, LOG_BYTES / 4, stored),
+                        () -> isDiskFull,
+                        (_, _, table, _) -> trimmed.add(table));
+        write(SHARED, RECORDS / 2);
+        machine.flush().join();
+        finish(logSplit());
+        byDefault.sweep();
+        assertThat(trimmed).isEmpty();
+
+        isDiskFull = true;
+        byDefault.sweep();
+
+        assertThat(trimmed).containsOnly(SHARED);
     }
 
     @Test
