@@ -14,20 +14,27 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.node.app.ClockReports;
 import io.kvasir.node.proposer.ClusterClock;
+import io.kvasir.node.proposer.PeerClocks;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
+import io.kvasir.proto.internal.v1.ReadClockResponse;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /// A simulation of cluster time. Heartbeats and their responses are delayed, the control plane's
-/// leader changes, and one clock of three may be wrong. On nodes with correct clocks, a later write
-/// must not get an earlier timestamp. Deterministic for a given seed.
+/// leader changes or is missing, nodes restart, and one clock of three may be wrong. On nodes with
+/// correct clocks, a later write must not get an earlier timestamp. No node's timestamps may follow
+/// a clock that is a day off. Deterministic for a given seed.
 final class ClockRun {
     private static final Duration LENGTH = Duration.ofMinutes(2);
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
@@ -38,6 +45,11 @@ final class ClockRun {
     private static final Duration STALLED_MAX = Duration.ofSeconds(1);
     private static final int WRONG_MS_MAX = 10_000;
     private static final int ELECTION_ONE_IN = 100;
+    private static final int RESTART_ONE_IN = 20;
+    private static final Duration LEADERLESS_MAX = Duration.ofSeconds(30);
+
+    /// Above the lag of a report and the round trips by which peers pass it on.
+    private static final Duration ERROR_MAX = Duration.ofMinutes(1);
 
     /// Readings and the durations added to them are each truncated to milliseconds.
     private static final long ROUNDING_MS_MAX = 2;
@@ -45,7 +57,9 @@ final class ClockRun {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final long distanceNanos;
-    private final List<String> setBacks = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+    private final SequencedMap<NodeId, Member> members = new LinkedHashMap<>();
+    private long leaderlessUntilNanos;
     private ClusterState state = ClusterState.EMPTY;
     private Observed observed = Observed.since(0);
     private long latestMs;
@@ -62,15 +76,23 @@ final class ClockRun {
         join("a", 0);
         if (random.nextInt(3) > 0) {
             join("b", 0);
-            join("c", random.nextBoolean() ? 0 : random.nextInt(-WRONG_MS_MAX, WRONG_MS_MAX));
+            join("c", wrongOffsetMs());
         }
         simulation.runFor(LENGTH);
         return RunResult.of(verdict(), "timestamp-order", simulation.traceHash());
     }
 
+    private long wrongOffsetMs() {
+        return switch (random.nextInt(3)) {
+            case 0 -> 0;
+            case 1 -> random.nextInt(-WRONG_MS_MAX, WRONG_MS_MAX);
+            default -> Duration.ofDays(random.nextBoolean() ? 1 : -1).toMillis();
+        };
+    }
+
     private Verdict verdict() {
-        if (!setBacks.isEmpty()) {
-            return new Verdict.Violated("a later write got an earlier timestamp", setBacks);
+        if (!violations.isEmpty()) {
+            return new Verdict.Violated("a write got a wrong timestamp", violations);
         }
         return checked == 0
                 ? new Verdict.Undecided("no node got the cluster time")
@@ -83,7 +105,10 @@ final class ClockRun {
                 state.apply(
                         new EntryStamp(1, state.version() + 1),
                         List.of(new StateRecord.NodePut(node)));
-        simulation.scheduleNanos(upTo(HEARTBEAT), new Member(node, offsetMs)::beat);
+        Member member = new Member(node, offsetMs);
+        members.put(node.id(), member);
+        simulation.scheduleNanos(upTo(HEARTBEAT), member::beat);
+        simulation.scheduleNanos(upTo(PeerClocks.PAUSE), member::poll);
     }
 
     private long upTo(Duration most) {
@@ -103,7 +128,11 @@ final class ClockRun {
     private Optional<ClusterTime> receive(Node node, HeartbeatRequest request) {
         long now = simulation.nanoTime();
         if (random.nextInt(ELECTION_ONE_IN) == 0) {
-            observed = Observed.since(now);
+            leaderlessUntilNanos = now + (random.nextBoolean() ? 0 : upTo(LEADERLESS_MAX));
+            observed = Observed.since(leaderlessUntilNanos);
+        }
+        if (now < leaderlessUntilNanos) {
+            return Optional.empty();
         }
         observed =
                 observed.with(
@@ -116,58 +145,118 @@ final class ClockRun {
                 new ClusterSnapshot(state, observed, now, SILENCE_MAX, Instant.EPOCH));
     }
 
-    /// A node, which timestamps a write just before and just after each response.
+    /// A machine, whose node restarts now and then.
     private final class Member {
         private final Node node;
         private final long offsetMs;
-        private final ClockReports reports = new ClockReports();
-        private final ClusterClock clock =
-                new ClusterClock(simulation::nanoTime, this::wallMs, true);
+        private Incarnation running;
 
         Member(Node node, long offsetMs) {
             this.node = node;
             this.offsetMs = offsetMs;
+            running = new Incarnation(this);
         }
 
-        private long wallMs() {
-            return simulation.clock().instant().toEpochMilli() + offsetMs;
+        long wallMs() {
+            return trueMs() + offsetMs;
         }
 
         void beat() {
+            if (random.nextInt(RESTART_ONE_IN) == 0) {
+                running = new Incarnation(this);
+            }
+            Incarnation sender = running;
             long sentNanos = simulation.nanoTime();
-            HeartbeatRequest request = reports.stamp(HeartbeatRequest.newBuilder(), wallMs());
+            HeartbeatRequest request =
+                    sender.reports.stamp(HeartbeatRequest.newBuilder(), wallMs());
             simulation.scheduleNanos(
                     delayNanos(),
                     () -> {
                         Optional<ClusterTime> time = receive(node, request);
                         simulation.scheduleNanos(
-                                delayNanos(), () -> received(request, sentNanos, time));
+                                delayNanos(),
+                                () -> {
+                                    sender.received(request, sentNanos, time);
+                                    simulation.schedule(HEARTBEAT, this::beat);
+                                });
                     });
         }
 
-        private void received(
-                HeartbeatRequest request, long sentNanos, Optional<ClusterTime> time) {
+        void poll() {
+            running.peerClocks.poll();
+            running.write();
+            simulation.schedule(PeerClocks.PAUSE, this::poll);
+        }
+    }
+
+    /// A node's process. It timestamps a write just before and just after each response of the
+    /// control plane, and at each poll of its peers.
+    private final class Incarnation {
+        private final Member machine;
+        private final ClockReports reports = new ClockReports();
+        private final ClusterClock clock;
+        private final PeerClocks peerClocks;
+
+        Incarnation(Member machine) {
+            this.machine = machine;
+            clock = new ClusterClock(simulation::nanoTime, machine::wallMs, true);
+            peerClocks =
+                    new PeerClocks(
+                            clock, simulation::nanoTime, this::peers, ClockRun.this::readClock);
+        }
+
+        private List<NodeId> peers() {
+            return members.keySet().stream().filter(id -> !id.equals(machine.node.id())).toList();
+        }
+
+        void received(HeartbeatRequest request, long sentNanos, Optional<ClusterTime> time) {
             reports.received(request, simulation.nanoTime() - sentNanos);
             time.ifPresent(now -> {
                 write();
                 clock.update(now.ms(), now.lagMsMax(), sentNanos);
                 write();
             });
-            simulation.schedule(HEARTBEAT, this::beat);
         }
 
-        private void write() {
+        void write() {
+            if (!peerClocks.mayAssignVersions()) {
+                return;
+            }
+            NodeId id = machine.node.id();
             long ms = clock.millis();
-            simulation.trace(node.id() + " writes at " + ms);
-            if (offsetMs == 0) {
-                if (ms < latestMs - ROUNDING_MS_MAX && setBacks.isEmpty()) {
-                    setBacks.add(
-                            "%s is %d ms behind an earlier write"
-                                    .formatted(node.id(), latestMs - ms));
+            simulation.trace(id + " writes at " + ms);
+            if (Math.abs(ms - trueMs()) > ERROR_MAX.toMillis()) {
+                fail("%s is %d ms off the true time".formatted(id, ms - trueMs()));
+            }
+            if (machine.offsetMs == 0) {
+                if (ms < latestMs - ROUNDING_MS_MAX) {
+                    fail("%s is %d ms behind an earlier write".formatted(id, latestMs - ms));
                 }
                 latestMs = Math.max(latestMs, ms);
                 checked++;
             }
+        }
+    }
+
+    private CompletableFuture<ReadClockResponse> readClock(NodeId peer) {
+        CompletableFuture<ReadClockResponse> response = new CompletableFuture<>();
+        simulation.scheduleNanos(
+                delayNanos(),
+                () -> {
+                    ReadClockResponse reading =
+                            Objects.requireNonNull(members.get(peer)).running.clock.reading();
+                    simulation.scheduleNanos(delayNanos(), () -> response.complete(reading));
+                });
+        return response;
+    }
+
+    private long trueMs() {
+        return simulation.clock().instant().toEpochMilli();
+    }
+
+    private void fail(String violation) {
+        if (violations.isEmpty()) {
+            violations.add(violation);
         }
     }
 }

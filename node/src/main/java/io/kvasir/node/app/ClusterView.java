@@ -3,6 +3,7 @@ package io.kvasir.node.app;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.node.proposer.ClusterClock;
+import io.kvasir.node.proposer.PeerClocks;
 import io.kvasir.node.service.GrpcLeaderReadIndex;
 import io.kvasir.node.service.GrpcSnapshotSource;
 import java.time.InstantSource;
@@ -38,6 +39,22 @@ final class ClusterView {
         return runtime.own(
                 new GrpcLeaderReadIndex(
                         this::addressOf, membership.cluster(), runtime.tls().credentials()));
+    }
+
+    /// Starts to poll the peers' clocks. A node without a control plane uses its own.
+    PeerClocks startPeerClocks(GrpcLeaderReadIndex client) {
+        var clocks =
+                new PeerClocks(
+                        clock,
+                        System::nanoTime,
+                        () ->
+                                assignments.peers(
+                                        runtime.config().id(),
+                                        hasControlPlane() ? PeerClocks.PEERS_MAX : 0),
+                        client::readClock);
+        runtime.threads()
+                .every(runtime.threads().loop("peer-clocks-"), PeerClocks.PAUSE, clocks::poll);
+        return clocks;
     }
 
     GrpcSnapshotSource newSnapshotSource() {

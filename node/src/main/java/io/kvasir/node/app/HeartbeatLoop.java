@@ -72,9 +72,8 @@ final class HeartbeatLoop {
         return reported.getCount() == 0;
     }
 
-    /// Waits for the cluster time in the first heartbeat responses. Until then the local clock
-    /// would timestamp writes, and a clock that is a day ahead would also skew all later writes. If
-    /// no control plane responds, the node serves anyway.
+    /// Waits for the cluster time in the first heartbeat responses. If no control plane responds,
+    /// the node serves anyway, with the time of its peers.
     void awaitFirstReport() {
         try {
             if (!reported.await(FIRST_REPORT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {

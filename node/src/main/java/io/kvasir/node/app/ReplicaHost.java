@@ -9,6 +9,7 @@ import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.feed.RoutedIndexPartitions;
 import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.proposer.DiskAdmission;
+import io.kvasir.node.proposer.PeerClocks;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.proposer.ProposerFactory;
 import io.kvasir.node.proposer.ProposerMetrics;
@@ -188,6 +189,7 @@ final class ReplicaHost {
 
     private ProposerFactory newProposerFactory(ExecutorService pool) {
         ClusterClock clock = cluster.clock();
+        PeerClocks peerClocks = cluster.startPeerClocks(peers);
         return new ProposerFactory(
                 new BatchingExecutor(pool),
                 lookups,
@@ -195,7 +197,7 @@ final class ReplicaHost {
                         System::nanoTime,
                         clock::millis,
                         clock::ttlSeconds,
-                        heartbeats::hasReported),
+                        () -> peerClocks.mayAssignVersions() && heartbeats.hasReported()),
                 new ProposerMetrics(runtime.registry()),
                 cluster.membership()::level,
                 new DiskAdmission(runtime.config().id().value(), disk.monitor(), this::tableName));

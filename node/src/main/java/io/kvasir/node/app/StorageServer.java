@@ -49,6 +49,7 @@ final class StorageServer {
                         new TransferService(
                                 host.replicas(),
                                 cluster.membership().cluster(),
+                                cluster.clock(),
                                 config.copyBytesPerSecond(),
                                 mergeSteps));
         StorageService storage = newService(cluster, host, network);

@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The clock by which a leader ages tokens, locks and transaction records: the wall clock at the
 /// start of its leadership, advanced by the monotonic clock. A wall clock jump therefore ages
-/// nothing.
+/// nothing. On a node that is still waiting for the cluster time, it starts once that is known.
 public final class LeaderClock {
     private final ProposerClock clock;
     private volatile @Nullable Begin begin;
+    private volatile boolean leads;
 
     private record Begin(long nanos, long wallMs) {}
 
@@ -18,12 +19,18 @@ public final class LeaderClock {
     }
 
     synchronized void start() {
-        if (begin == null) {
+        leads = true;
+        beginIfSet();
+    }
+
+    private synchronized void beginIfSet() {
+        if (leads && begin == null && clock.isSet().getAsBoolean()) {
             begin = new Begin(clock.nanos().getAsLong(), clock.wallMillis().getAsLong());
         }
     }
 
     synchronized void stop() {
+        leads = false;
         begin = null;
     }
 
@@ -32,6 +39,9 @@ public final class LeaderClock {
     }
 
     public long nowMs() {
+        if (begin == null && leads) {
+            beginIfSet();
+        }
         Begin since = begin;
         return since == null
                 ? clock.wallMillis().getAsLong()

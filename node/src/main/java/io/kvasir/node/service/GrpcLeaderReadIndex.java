@@ -18,6 +18,8 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.replica.LeaderReadIndex;
 import io.kvasir.proto.internal.v1.PassFenceRequest;
 import io.kvasir.proto.internal.v1.PassFenceResponse;
+import io.kvasir.proto.internal.v1.ReadClockRequest;
+import io.kvasir.proto.internal.v1.ReadClockResponse;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.TrimChangesRequest;
 import io.kvasir.proto.tls.Dialer;
@@ -131,6 +133,16 @@ public final class GrpcLeaderReadIndex implements LeaderReadIndex, AutoCloseable
                                             .setVersion(version)
                                             .build());
         }
+    }
+
+    public CompletableFuture<ReadClockResponse> readClock(NodeId node) {
+        var request = ReadClockRequest.newBuilder().setCluster(cluster.named()).build();
+        return call(
+                node,
+                channel ->
+                        ReplicaTransferGrpc.newFutureStub(channel)
+                                .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                                .readClock(request));
     }
 
     /// Calls a node's health service, which every release has.

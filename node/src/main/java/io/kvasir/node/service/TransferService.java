@@ -10,6 +10,7 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
+import io.kvasir.node.proposer.ClusterClock;
 import io.kvasir.node.replica.ChangeLogQuota;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.Replica;
@@ -19,6 +20,8 @@ import io.kvasir.proto.internal.v1.PassFenceRequest;
 import io.kvasir.proto.internal.v1.PassFenceResponse;
 import io.kvasir.proto.internal.v1.PullReplicaRequest;
 import io.kvasir.proto.internal.v1.PullSealedRequest;
+import io.kvasir.proto.internal.v1.ReadClockRequest;
+import io.kvasir.proto.internal.v1.ReadClockResponse;
 import io.kvasir.proto.internal.v1.ReplicaChunk;
 import io.kvasir.proto.internal.v1.ReplicaTransferGrpc;
 import io.kvasir.proto.internal.v1.TrimChangesRequest;
@@ -37,7 +40,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// The gRPC service for other nodes: snapshot transfers, a few at a time, and ReadIndex.
+/// The gRPC service for other nodes: snapshot transfers, a few at a time, ReadIndex and the time.
 public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferImplBase
         implements AutoCloseable {
     private static final int COPIES_MAX = 2;
@@ -52,6 +55,7 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
 
     private final Replicas replicas;
     private final ClusterIdCheck cluster;
+    private final ClusterClock clock;
     private final Throttle throttle;
     private final SealedExport merges;
     private final Semaphore places = new Semaphore(COPIES_MAX);
@@ -66,9 +70,14 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
     /// @param bytesPerSecond the limit for all transfers together
     /// @param mergeSteps notified when a partition is sealed
     public TransferService(
-            Replicas replicas, ClusterIdCheck cluster, long bytesPerSecond, MergeSteps mergeSteps) {
+            Replicas replicas,
+            ClusterIdCheck cluster,
+            ClusterClock clock,
+            long bytesPerSecond,
+            MergeSteps mergeSteps) {
         this.replicas = replicas;
         this.cluster = cluster;
+        this.clock = clock;
         this.throttle = new Throttle(bytesPerSecond);
         this.merges = new SealedExport(replicas, mergeSteps);
     }
@@ -143,6 +152,14 @@ public final class TransferService extends ReplicaTransferGrpc.ReplicaTransferIm
         var _ = ChangeLogQuota.trim(replica, table, request.getVersion());
         observer.onNext(TrimChangesResponse.getDefaultInstance());
         observer.onCompleted();
+    }
+
+    @Override
+    public void readClock(ReadClockRequest request, StreamObserver<ReadClockResponse> observer) {
+        if (!rejectIfOtherCluster(request.getCluster(), observer)) {
+            observer.onNext(clock.reading());
+            observer.onCompleted();
+        }
     }
 
     private boolean rejectIfOtherCluster(long named, StreamObserver<?> observer) {

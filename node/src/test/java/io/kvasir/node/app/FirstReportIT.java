@@ -1,14 +1,25 @@
 package io.kvasir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.format.HybridTime;
+import io.kvasir.node.replica.Replica;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
+import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.rpc.RpcServer;
@@ -67,6 +78,44 @@ class FirstReportIT {
             try (StorageNode node = StorageNode.start(config(directory, address))) {
                 assertThat(responded).as("%s serves after the answer", node.id()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void takesTheTimeFromAPeerWhileNoControlPlaneServes() {
+        PartitionId partition = new PartitionId(1);
+        try (RpcServer useless = RpcServer.start("127.0.0.1", 0, List.of(), List.of());
+                TestNodes nodes = new TestNodes(directory)) {
+            nodes.controlPlanes.add("127.0.0.1:" + useless.port());
+            InstantSource dayAhead =
+                    InstantSource.offset(InstantSource.system(), Duration.ofDays(1));
+            nodes.start("n1", StorageNode.Hooks.NONE.withWallClock(dayAhead));
+            nodes.start("n2");
+            nodes.bootstrap(partition, "n1");
+            Replica leader = nodes.replicaOf(nodes.leader(partition), partition);
+
+            WriteOperation.Builder put =
+                    WriteOperation.newBuilder()
+                            .setKey(
+                                    ItemCodec.toWire(
+                                            GlobalKey.of(
+                                                    KeyspaceId.ofCounter(1),
+                                                    Bytes.utf8("k"),
+                                                    Bytes.EMPTY)));
+            put.getPutBuilder()
+                    .setItem(ItemCodec.toBytes(Item.of("k", AttributeValue.of("k"))))
+                    .setSizeBytes(2);
+            nodes.writeAll(partition, List.of(put.build()));
+
+            assertThat(
+                            List.of(
+                                    HybridTime.millis(leader.state().hybridTime()),
+                                    leader.proposer().clock().nowMs()))
+                    .allSatisfy(ms ->
+                            assertThat(ms)
+                                    .isCloseTo(
+                                            System.currentTimeMillis(),
+                                            within(Duration.ofHours(1).toMillis())));
         }
     }
 

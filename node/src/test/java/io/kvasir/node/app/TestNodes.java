@@ -92,6 +92,9 @@ final class TestNodes implements AutoCloseable {
     /// The nodes that later assignments list as avoided.
     final Set<String> avoided = new HashSet<>();
 
+    /// The addresses to which the nodes that start next send heartbeats.
+    final List<String> controlPlanes = new ArrayList<>();
+
     /// 0 if the cluster has no id.
     private long cluster;
 
@@ -123,7 +126,7 @@ final class TestNodes implements AutoCloseable {
                         0,
                         directory.resolve(name),
                         "",
-                        List.of(),
+                        List.copyOf(controlPlanes),
                         new NodeConfig.Memory(32 << 20, 8 << 20, 8 << 20),
                         new NodeConfig.Timing(
                                 Duration.ofMillis(200),
