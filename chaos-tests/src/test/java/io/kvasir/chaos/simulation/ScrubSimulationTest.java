@@ -86,6 +86,10 @@ class ScrubSimulationTest {
         assertThat(scrub.getResult()).isEqualTo(Result.REBUILDING);
         assertThat(scrub.getSuspectsList()).singleElement().asString().startsWith(leader + ".");
         assertThat(quarantined()).containsExactly(leader);
+        simulation.runFor(Duration.ofSeconds(1));
+        nodes.crash(leader);
+        nodes.restart(leader);
+        assertThat(quarantined()).as("after a restart").containsExactly(leader);
         nodes.crash(leader);
         nodes.restartWiped(leader);
         nodes.settle();

@@ -50,6 +50,8 @@ public final class Replica implements LedPartition {
 
     private static final long CONFIRM_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final String OUTVOTED = "a scrub found a sound majority elsewhere";
+
     private final ReplicaId self;
     private final PartitionStateMachine machine;
     private final ReplicatedLog log;
@@ -218,6 +220,22 @@ public final class Replica implements LedPartition {
         if (quarantined.compareAndSet(null, String.valueOf(cause.getMessage()))) {
             LOG.error("partition {} is damaged and no longer served", partition(), cause);
             new StepDown(log, timers()).start();
+        }
+    }
+
+    /// Quarantines a replica that a scrub has outvoted, also beyond a restart. Call it on the apply
+    /// thread.
+    public void quarantineForGood() {
+        store().write(List.of(QuarantineMark.of(partition(), self)));
+        var _ = machine.flush();
+        quarantine(new CorruptionException(OUTVOTED));
+    }
+
+    /// Restores the quarantine that an earlier process has stored. Reads from disk.
+    void restoreQuarantine() {
+        Mutation.Put mark = QuarantineMark.of(partition(), self);
+        if (mark.value().equals(get(mark.key()))) {
+            quarantine(new CorruptionException(OUTVOTED));
         }
     }
 

@@ -101,6 +101,7 @@ public final class Replicas {
         for (Replica replica : List.copyOf(running.values())) {
             splitWork.finish(replica);
         }
+        sweeps.sweep(_ -> true, Replica::restoreQuarantine);
         quarantineDamaged();
     }
 

@@ -94,7 +94,7 @@ public final class Scrubber {
                 && (own.getState() == State.CORRUPT
                         || (own.getState() == State.INTACT
                                 && own.getDigest() != record.getDigest()))) {
-            replica.quarantine(new CorruptionException("a scrub found a sound majority elsewhere"));
+            replica.quarantineForGood();
         }
     }
 

@@ -1,0 +1,26 @@
+package io.kvasir.node.replica;
+
+import io.kvasir.model.Bytes;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.node.partition.PartitionState;
+import io.kvasir.node.store.Checksum;
+import io.kvasir.node.store.Mutation;
+
+/// The local record that keeps a replica quarantined across restarts, once a scrub has outvoted it.
+/// Its checksums may all be valid, so no read would notice that its items are wrong.
+///
+/// The record names the replica. A salvage, a split or an earlier release's snapshot can copy it to
+/// another store, where it means nothing.
+final class QuarantineMark {
+    private static final Bytes KEY = PartitionState.meta("quarantined");
+
+    private QuarantineMark() {}
+
+    static Mutation.Put of(PartitionId partition, ReplicaId replica) {
+        Bytes value =
+                Bytes.ofOwned(new byte[Checksum.BYTES])
+                        .concat(Bytes.utf8(partition.value() + " " + replica));
+        return new Mutation.Put(KEY, Checksum.seal(KEY, value.array()));
+    }
+}
