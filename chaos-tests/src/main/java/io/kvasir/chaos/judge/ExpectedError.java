@@ -73,7 +73,8 @@ enum ExpectedError {
         List<String> targets = List.of(fault.target().split(", "));
         return kinds.contains(fault.kind())
                 && (fault.kind() == FaultKind.UPGRADE
-                        || (this == REVERTED_DISK ? targets.subList(0, 1) : targets).contains(complaint.server()))
+                        || (this == REVERTED_DISK ? targets.subList(0, 1) : targets)
+                                .contains(complaint.server()))
                 && complaint.seenNanos() >= fault.injectedNanos()
                 && (this == DAMAGED_TABLE
                         || complaint.seenNanos() - fault.healedNanos() <= SETTLED_NANOS);

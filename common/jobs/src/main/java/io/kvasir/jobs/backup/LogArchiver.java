@@ -7,7 +7,6 @@ import io.kvasir.archive.format.Timeline;
 import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
-import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.ArchiveFile;
 import io.kvasir.proto.internal.v1.CaptureTarget;
 import io.kvasir.proto.internal.v1.LogCopy;

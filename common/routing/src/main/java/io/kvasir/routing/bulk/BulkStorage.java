@@ -3,7 +3,6 @@ package io.kvasir.routing.bulk;
 import io.grpc.Deadline;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
-import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import java.time.Duration;
