@@ -121,6 +121,7 @@ record LogArchiver(BackupContext context, TableCapture capture, TableArchive arc
         TableArchive.Head head = archive.head();
         long end = head.timeline().end();
         return end <= segment.getCopy().getTo()
+                && head.historyFrom() <= segment.getManifest().getHistoryFrom()
                 && cuts.stream()
                         .allMatch(cut -> cut.markers().knows(segment.getManifest().getMarker()))
                 && (end < segment.getFrom() || TableCapture.lacking(cuts, head).isEmpty());

@@ -1,24 +1,18 @@
 package io.kvasir.jobs.backup;
 
-import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.HistoryMarks;
 import io.kvasir.archive.format.MapCopies;
-import io.kvasir.archive.format.TableArchive;
-import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.MarkStateRequest;
 import io.kvasir.proto.internal.v1.MarkStateResponse;
 import io.kvasir.proto.v1.HealthProblem;
-import io.kvasir.proto.v1.Table;
-import io.kvasir.routing.Caller;
 import io.kvasir.routing.map.ClusterMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -35,13 +29,10 @@ import java.util.function.Supplier;
 /// Invariant: each copy in the archive is covered by a marker that was committed after it was
 /// taken. A router that is merely behind therefore stores an old copy, and begins no history.
 ///
-/// The tables of an abandoned history have lost their recovery jobs. They get new ones, which let
-/// them expire like deleted tables.
+/// Once a new history is archived, it looks after the [AbandonedTables].
 final class StateCopier {
     /// The longest recovery period.
     private static final long ABANDONED_MS = Duration.ofDays(35).toMillis();
-
-    private static final int CALL_SECONDS = 10;
 
     private final BackupContext context;
     private final Function<MarkStateRequest, MarkStateResponse> controlPlane;
@@ -127,11 +118,12 @@ final class StateCopier {
     private void expireAbandoned(BackupStore store, ClusterMap map, MarkStateResponse state) {
         long history = state.getHistory();
         if (adoptedHistory != history) {
-            MapCopies.abandoned(store, map.cluster(), history).stream()
-                    .flatMap(abandoned -> abandoned.getTablesList().stream())
-                    .filter(table -> isLost(table, map))
-                    .forEach(table ->
-                            context.archives("").forEach(archive -> adopt(table, archive)));
+            new AbandonedTables(
+                            context,
+                            MapCopies.abandoned(store, map.cluster(), history),
+                            map,
+                            state.getBeganAtMs())
+                    .adopt(map);
             adoptedHistory = history;
         }
         if (state.getBeganAtMs() > 0
@@ -140,27 +132,5 @@ final class StateCopier {
             MapCopies.deleteAbandoned(store, map.cluster(), history);
             ConfigCopies.deleteAbandoned(store, map.cluster(), history);
         }
-    }
-
-    /// The router's map may be behind, so the control plane has the last word.
-    private boolean isLost(Table table, ClusterMap map) {
-        Caller caller = Caller.anonymous("Backups", Deadline.after(CALL_SECONDS, TimeUnit.SECONDS));
-        return map.table(new TableName(table.getName()))
-                        .filter(own -> own.id().equals(table.getId()))
-                        .isEmpty()
-                && context.tables()
-                        .describe(table.getName(), caller)
-                        .filter(own -> own.id().equals(table.getId()))
-                        .isEmpty();
-    }
-
-    private void adopt(Table table, String archiveName) {
-        TableArchive archive = context.tableArchive(archiveName, table.getId());
-        archive.commitDeletion()
-                .ifPresent(last ->
-                        RecoveryJob.wake(
-                                context.jobs(),
-                                new LiveTable(
-                                        table, 0, last.getDays(), archiveName, List.of(), "", 0)));
     }
 }

@@ -18,6 +18,7 @@ import io.kvasir.jobs.Job;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.model.Versions;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
@@ -266,6 +267,77 @@ class RevertedClusterTest {
         assertThat(copier.problem()).isEmpty();
     }
 
+    /// The snapshot has neither the table's recovery nor its job.
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void recoveryThatWasEnabledAfterTheSnapshotIsAbandoned(boolean wasOn, boolean isEnabledAgain) {
+        archiveState(map(50, TABLE, wasOn ? 1 : 0, 0));
+        long abandonedMs = context.nowMs() - 1;
+        jobStore.running().forEach(jobStore::delete);
+        now = now.plus(INTERVAL);
+        long revertedAt = Versions.startOf(context.nowMs());
+        partitions.states.replaceAll(
+                _ -> new RevertiblePartitions.State(List.of(), 0, revertedAt, Markers.NONE));
+        map = map(20, TABLE, isEnabledAgain ? 1 : 0, context.nowMs());
+        if (isEnabledAgain) {
+            archiver().extend(0);
+        }
+        Optional<PendingSegment> begun =
+                Optional.of(map)
+                        .filter(_ -> isEnabledAgain)
+                        .map(_ ->
+                                archiver()
+                                        .begin(
+                                                archive.head(),
+                                                Versions.endOf(context.nowMs() + 9),
+                                                0));
+        copier(newHistory()).copy(map, users(15), () -> store);
+        begun.ifPresent(archiver()::commit);
+
+        assertThat(RecoveryJob.awaitsBase(status())).isTrue();
+        assertThat(items(RestoreSource.newBuilder().setTimeMs(abandonedMs))).containsExactly("old");
+        assertThat(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).problems()).isEmpty();
+
+        days(3);
+        copier(newHistory().setBeganAtMs(Versions.millis(revertedAt)))
+                .copy(map, users(15), () -> store);
+        if (isEnabledAgain) {
+            assertThat(latest()).isEmpty();
+        } else {
+            assertThat(objects.list("recovery/" + TABLE + "/")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "35, 1", "0, 0"})
+    void aTableThatItsJobHasArchivedIsLeftToThatJob(int daysBefore, int daysAfter) {
+        archiveState(map(50, TABLE, daysBefore, 0));
+        now = now.plus(INTERVAL);
+        map = map(20, TABLE, daysAfter, 0);
+        copier(newHistory()).copy(map, users(15), () -> store);
+
+        assertThat(status().hasHistoryFromMs()).isFalse();
+    }
+
+    /// Copies a map and users in the first history.
+    private void archiveState(ClusterMap abandoned) {
+        copier(MarkStateResponse.newBuilder().setMarker(5).setMapVersion(50).setUsersVersion(40))
+                .copy(abandoned, users(40), () -> store);
+    }
+
+    private MarkStateResponse.Builder newHistory() {
+        return MarkStateResponse.newBuilder()
+                .setHistory(1)
+                .setBeganAtMs(context.nowMs())
+                .setMarker(3)
+                .setMapVersion(20)
+                .setUsersVersion(15);
+    }
+
+    private StateCopier copier(MarkStateResponse.Builder state) {
+        return new StateCopier(context, _ -> state.build());
+    }
+
     private static ClusterConfig users(long version) {
         ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(CLUSTER);
         config.getUsersBuilder().setVersion(version);
@@ -273,6 +345,11 @@ class RevertedClusterTest {
     }
 
     private static ClusterMap map(long version, String name) {
+        return map(version, name, 1, 0);
+    }
+
+    /// @param days 0 if recovery is off
+    private static ClusterMap map(long version, String name, int days, long enabledAtMs) {
         Table.Builder table =
                 Table.newBuilder()
                         .setName(name)
@@ -280,7 +357,13 @@ class RevertedClusterTest {
                         .setKeyspace(RevertiblePartitions.TABLE.value())
                         .setState(TableState.ACTIVE)
                         .setKeySchema(ClusterCodec.toWire(KeySchema.of("id", KeyType.S)));
-        table.getManagedBuilder().getRecoveryBuilder().setDays(1).setArchive("main");
+        if (days > 0) {
+            table.getManagedBuilder()
+                    .getRecoveryBuilder()
+                    .setDays(days)
+                    .setArchive("main")
+                    .setEnabledAtMs(enabledAtMs);
+        }
         MapUpdate.Builder update =
                 MapUpdate.newBuilder()
                         .setCluster(CLUSTER)
