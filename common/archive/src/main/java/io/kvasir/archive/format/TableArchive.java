@@ -126,7 +126,9 @@ public final class TableArchive {
     /// @param logMarker that of the last segment; 0 if it has none
     /// @param baseMarker that of a base that ends after the last segment, or else 0
     /// @param historyFrom see [RecoveryManifest#getHistoryFrom]
-    public record Head(Timeline timeline, long logMarker, long baseMarker, long historyFrom) {}
+    /// @param days the recovery period of the last segment; 0 if there is none
+    public record Head(
+            Timeline timeline, long logMarker, long baseMarker, long historyFrom, int days) {}
 
     /// A corrupt manifest counts as one without a marker. Nothing continues from it anyway.
     public Head head() {
@@ -137,10 +139,14 @@ public final class TableArchive {
                                 .map(this::manifest)
                                 .orElse(RecoveryManifest.getDefaultInstance());
                 return new Head(
-                        timeline, last.getMarker(), baseMarker(timeline), last.getHistoryFrom());
+                        timeline,
+                        last.getMarker(),
+                        baseMarker(timeline),
+                        last.getHistoryFrom(),
+                        last.getDays());
             });
         } catch (CorruptArchiveException _) {
-            return new Head(timeline(), 0, 0, 0);
+            return new Head(timeline(), 0, 0, 0, 0);
         }
     }
 
@@ -150,6 +156,21 @@ public final class TableArchive {
                     .filter(base -> base.to() > timeline.end())
                     .map(base -> manifest(base).getMarker())
                     .orElse(0L);
+        } catch (CorruptArchiveException _) {
+            return 0;
+        }
+    }
+
+    /// Returns the longest recovery period with which a history before this version ended, or 0 if
+    /// none is left.
+    public int abandonedDays(Timeline timeline, long historyFrom) {
+        try {
+            return timeline.lastSegmentBefore(historyFrom)
+                    .map(this::manifest)
+                    .map(last ->
+                            Math.max(
+                                    last.getDays(), abandonedDays(timeline, last.getHistoryFrom())))
+                    .orElse(0);
         } catch (CorruptArchiveException _) {
             return 0;
         }

@@ -106,6 +106,10 @@ public final class Timeline {
         return segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());
     }
 
+    public Optional<Span> lastSegmentBefore(long version) {
+        return segments.reversed().stream().filter(segment -> segment.to() < version).findFirst();
+    }
+
     /// Returns the highest archived version, or 0.
     public long end() {
         return lastSegment().map(Span::to).orElse(0L);

@@ -120,18 +120,25 @@ public final class RecoveryJob implements JobHandler {
                         .allMatch(window -> window.getToMs() < table.getHistoryFromMs());
     }
 
-    /// Returns the newest restorable windows, cut off at the start of the recovery period.
-    static List<RecoveryWindow> windows(Timeline timeline, int days, long nowMs) {
-        return recent(
+    /// Returns a status with the newest restorable windows, cut off at the start of the recovery
+    /// period. An abandoned history keeps its own period if that is longer.
+    static RecoveryStatus withWindows(
+            RecoveryStatus table, TableArchive archive, Timeline timeline, long nowMs) {
+        List<RecoveryWindow> windows =
                 timeline.windows().stream()
                         .map(window ->
                                 RecoveryWindow.newBuilder()
                                         .setFromMs(Versions.millis(window.from()))
                                         .setToMs(Versions.millis(window.to()))
                                         .build())
-                        .toList(),
-                days,
-                nowMs);
+                        .toList();
+        int abandonedDays =
+                archive.abandonedDays(timeline, Versions.startOf(table.getHistoryFromMs()));
+        return table.toBuilder()
+                .clearWindows()
+                .addAllWindows(
+                        recent(windows, table, Math.max(table.getDays(), abandonedDays), nowMs))
+                .build();
     }
 
     /// Returns a table's windows, with the last one extended over the time that the table was idle.
@@ -143,16 +150,23 @@ public final class RecoveryJob implements JobHandler {
         RecoveryWindow last = windows.removeLast();
         long toMs = Versions.millis(idle.reach(table.getTableId(), Versions.endOf(last.getToMs())));
         windows.add(last.toBuilder().setToMs(toMs).build());
-        return recent(windows, table.getDays(), toMs);
+        // The windows of an abandoned history are cut off already.
+        return recent(windows, table, Integer.MAX_VALUE, toMs);
     }
 
-    private static List<RecoveryWindow> recent(List<RecoveryWindow> windows, int days, long nowMs) {
-        long earliestMs = nowMs - Duration.ofDays(days).toMillis();
+    private static List<RecoveryWindow> recent(
+            List<RecoveryWindow> windows, RecoveryStatus table, int abandonedDays, long nowMs) {
         return windows.reversed().stream()
-                .map(window ->
-                        window.toBuilder()
-                                .setFromMs(Math.max(earliestMs, window.getFromMs()))
-                                .build())
+                .map(window -> {
+                    int days =
+                            window.getToMs() < table.getHistoryFromMs()
+                                    ? abandonedDays
+                                    : table.getDays();
+                    long earliestMs = nowMs - Duration.ofDays(days).toMillis();
+                    return window.toBuilder()
+                            .setFromMs(Math.max(earliestMs, window.getFromMs()))
+                            .build();
+                })
                 .filter(window -> window.getFromMs() <= window.getToMs())
                 .limit(WINDOWS_MAX)
                 .toList()
@@ -188,9 +202,8 @@ public final class RecoveryJob implements JobHandler {
         if (live.isEmpty()) {
             captures.scans().delete(lease);
             captures.logs().delete(lease);
-            state.getStatusBuilder()
-                    .clearWindows()
-                    .addAllWindows(windows(archive.timeline(), known.getDays(), context.nowMs()));
+            state.setStatus(
+                    withWindows(state.getStatus(), archive, archive.timeline(), context.nowMs()));
             lease.checkpoint(state.build());
             return untilCollection(state);
         }
@@ -341,10 +354,11 @@ public final class RecoveryJob implements JobHandler {
                     .setParts(context.parts().applyAsInt(table.bytes()))
                     .setStartedAtMs(context.nowMs());
         }
-        state.setStatus(
+        RecoveryStatus status =
                 withHistory(settings(table), segment.getManifest())
-                        .addAllWindows(windows(timeline, table.days(), context.nowMs()))
-                        .setDeleted(isFinal && timeline.baseFor(timeline.end()).isPresent()));
+                        .setDeleted(isFinal && timeline.baseFor(timeline.end()).isPresent())
+                        .build();
+        state.setStatus(withWindows(status, log.archive(), timeline, context.nowMs()));
     }
 
     private boolean isOutdated(Span base, LiveTable table, RecoveryJobState.Builder state) {
@@ -385,6 +399,21 @@ public final class RecoveryJob implements JobHandler {
         return () -> JobResult.again(Duration.ZERO);
     }
 
+    /// Returns the period for garbage collection. A revert can undo a longer one, which the history
+    /// that it abandons keeps, also before a segment has recorded the revert.
+    private int keptDays(
+            TableArchive archive, RecoveryStatus known, Optional<LiveTable> live, Lease lease) {
+        TableArchive.Head head = archive.head();
+        int days = Math.max(known.getDays(), live.map(LiveTable::days).orElse(0));
+        if (head.days() > days
+                && live.map(table -> new TableCapture(context, table, lease).cut(0))
+                        .map(cuts -> !TableCapture.lacking(cuts, head).isEmpty())
+                        .orElse(true)) {
+            days = head.days();
+        }
+        return Math.max(days, archive.abandonedDays(head.timeline(), head.historyFrom()));
+    }
+
     /// Deletes the objects that the recovery period no longer needs. It reads that period from the
     /// control plane, because this router's map could still have an earlier, shorter one.
     ///
@@ -400,7 +429,7 @@ public final class RecoveryJob implements JobHandler {
                 context.tables()
                         .describe(known.getTable(), lease.caller())
                         .filter(table -> id(table).equals(lease.job().id()));
-        int days = Math.max(known.getDays(), live.map(LiveTable::days).orElse(0));
+        int days = keptDays(archive, known, live, lease);
         long horizon = Versions.endOf(nowMs - GRACE.plusDays(days).toMillis());
         if (live.isPresent()) {
             // Writes the entry that leads from the table's name to its objects again, in case it

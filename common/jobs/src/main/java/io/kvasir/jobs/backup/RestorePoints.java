@@ -374,13 +374,13 @@ public final class RestorePoints {
                                             .setEnabled(live.isPresent())
                                             .setDays(days)
                                             .setDeleted(newest.getDeleted())
-                                            .addAllWindows(
-                                                    RecoveryJob.windows(
-                                                            timeline,
-                                                            days,
-                                                            Versions.millis(
-                                                                    timeline.restorableEnd())))
                                             .build();
+                            status =
+                                    RecoveryJob.withWindows(
+                                            status,
+                                            archive,
+                                            timeline,
+                                            Versions.millis(timeline.restorableEnd()));
                             return timeline.restorableEnd() < timeline.end()
                                     ? status
                                     : status.toBuilder()

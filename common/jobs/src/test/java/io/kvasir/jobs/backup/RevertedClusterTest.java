@@ -119,6 +119,28 @@ class RevertedClusterTest {
     }
 
     @Test
+    void theAbandonedHistoryKeepsItsLongerPeriod() {
+        Snapshot snapshot = snapshot();
+        map = map(11, TABLE, 35, 0);
+        partitions.put(1, "lost");
+        days(2);
+        RestoreSource.Builder early = RestoreSource.newBuilder().setTimeMs(context.nowMs() - 1);
+        days(20);
+        revert(snapshot);
+        map = map(10, TABLE);
+        days(5);
+
+        assertThat(latest()).containsExactly("old");
+        assertThat(items(early)).containsExactly("lost", "old");
+        assertThat(status().getWindowsList().getLast())
+                .matches(own -> own.getToMs() - own.getFromMs() <= Duration.ofDays(1).toMillis());
+
+        days(33);
+        assertThat(archive.timeline().windows()).hasSize(1);
+        assertThat(objects.list("recovery/" + TABLE + "/manifests/base")).hasSizeBetween(1, 3);
+    }
+
+    @Test
     void theAbandonedHistoryIsNeverTheLatestState() {
         Snapshot snapshot = snapshot();
         partitions.put(1, "lost");
