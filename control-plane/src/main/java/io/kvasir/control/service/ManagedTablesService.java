@@ -160,6 +160,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                     return MarkStateResponse.newBuilder()
                             .setHistory(Math.max(now.history().number(), request.getHistory()))
                             .setBeganAtMs(now.history().beganAtMs())
+                            .setRecovered(now.history().isRecovered())
                             .setMarker(now.history().markers().newest())
                             .setMapVersion(now.history().markedVersion())
                             .setUsersVersion(now.config().users().getVersion())

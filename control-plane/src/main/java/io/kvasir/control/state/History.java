@@ -3,7 +3,7 @@ package io.kvasir.control.state;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.StateHistory;
-import java.util.List;
+import java.util.Collections;
 
 /// The history that the cluster state belongs to, and the [Markers] that prove it (decision 62).
 ///
@@ -12,26 +12,31 @@ import java.util.List;
 /// it presents the markers that it finds in the archive, and gets one for the present state. If the
 /// state does not know one of them, it has gone back, and begins a history with a higher number.
 ///
-/// A recovered control plane has lost its markers, but its versions continue above all earlier
-/// ones. It therefore continues the archive's history.
+/// A recovered control plane has lost its markers, so it cannot tell whether its map came from a
+/// snapshot. It therefore begins a history too, which is not reported as a revert.
 ///
 /// @param number 0 for the first
-/// @param beganAtMs 0 for the first, and after a recovery
-public record History(long number, long beganAtMs, Markers markers) {
-    public static final History FIRST = new History(0, 0, Markers.NONE);
+/// @param beganAtMs 0 for the first
+/// @param isRecovered whether it began with a recovery
+public record History(long number, long beganAtMs, boolean isRecovered, Markers markers) {
+    public static final History FIRST = new History(0, 0, false, Markers.NONE);
 
     /// A marker is a version of the state, followed by this many random bits.
     private static final int RANDOM_BITS = 24;
 
     static History fromWire(StateHistory wire) {
         return new History(
-                wire.getNumber(), wire.getBeganAtMs(), Markers.fromWire(wire.getMarkers()));
+                wire.getNumber(),
+                wire.getBeganAtMs(),
+                wire.getRecovered(),
+                Markers.fromWire(wire.getMarkers()));
     }
 
     StateHistory toWire() {
         return StateHistory.newBuilder()
                 .setNumber(number)
                 .setBeganAtMs(beganAtMs)
+                .setRecovered(isRecovered)
                 .setMarkers(markers.toWire())
                 .build();
     }
@@ -49,29 +54,27 @@ public record History(long number, long beganAtMs, Markers markers) {
         long marker =
                 (state.version() + 1) << RANDOM_BITS
                         | command.random() >>> (Long.SIZE - RANDOM_BITS);
-        return Evaluation.done(
-                new StateRecord.HistoryPut(
-                        new History(next.number, next.beganAtMs, next.markers.with(marker))));
+        return Evaluation.done(new StateRecord.HistoryPut(next.with(next.markers.with(marker))));
     }
 
     private History after(Command.MarkState archived, long recoveredVersion) {
-        if (archived.history() < number) {
+        if (archived.history() < number || archived.markers().isEmpty()) {
             return this;
         }
-        List<Long> sinceRecovery =
-                archived.markers().stream()
-                        .filter(marker -> version(marker) >= recoveredVersion)
-                        .toList();
-        if (sinceRecovery.isEmpty()) {
-            return new History(archived.history(), beganAtMs, markers);
+        long newest = Collections.max(archived.markers());
+        boolean predatesRecovery = version(newest) < recoveredVersion;
+        if (archived.history() > number || !archived.markers().stream().allMatch(markers::knows)) {
+            return new History(
+                    archived.history() + 1,
+                    archived.now().toEpochMilli(),
+                    predatesRecovery,
+                    Markers.NONE);
         }
-        if (archived.history() > number || !sinceRecovery.stream().allMatch(markers::knows)) {
-            return new History(archived.history() + 1, archived.now().toEpochMilli(), Markers.NONE);
-        }
-        return new History(
-                number,
-                beganAtMs,
-                markers.confirming(sinceRecovery.stream().reduce(0L, Math::max)));
+        return with(markers.confirming(newest));
+    }
+
+    private History with(Markers others) {
+        return new History(number, beganAtMs, isRecovered, others);
     }
 
     /// The version of the state that the newest marker covers.

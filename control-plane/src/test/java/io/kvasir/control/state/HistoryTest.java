@@ -88,7 +88,7 @@ class HistoryTest {
     }
 
     @Test
-    void aRecoveryContinuesTheArchivesHistory() {
+    void aRecoveryBeginsOneHistoryBecauseItCanHideARevert() {
         form(Level.OF_BUILD);
         ClusterState snapshot = state;
         Archived abandoned = mark(Archived.NONE);
@@ -99,8 +99,9 @@ class HistoryTest {
         form(Level.OF_BUILD);
         run(new Command.FinishRecovery(CLUSTER, 1000));
 
-        assertThat(mark(mark(archived)).history()).isOne();
-        assertThat(state.history().beganAtMs()).isZero();
+        assertThat(mark(archived).history()).isEqualTo(2);
+        assertThat(mark(mark(archived)).history()).isEqualTo(2);
+        assertThat(state.history().toWire().getRecovered()).isTrue();
     }
 
     @Test

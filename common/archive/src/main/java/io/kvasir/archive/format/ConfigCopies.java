@@ -1,5 +1,6 @@
 package io.kvasir.archive.format;
 
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,6 +40,28 @@ public final class ConfigCopies {
     public static Optional<ClusterConfig> newest(BackupStore archive, long cluster) {
         return names(archive, cluster)
                 .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, ClusterConfig.parser()));
+    }
+
+    /// Replaces the users and the settings by those of the newest copy, if that can be read and has
+    /// a higher version of them.
+    public static ClusterConfig withNewer(BackupStore archive, ClusterConfig config) {
+        ClusterConfig archived;
+        try {
+            archived =
+                    archive.isEncrypted()
+                            ? newest(archive, config.getCluster()).orElse(config)
+                            : config;
+        } catch (CorruptArchiveException | InvalidArgumentException _) {
+            return config;
+        }
+        ClusterConfig.Builder newer = config.toBuilder();
+        if (archived.getUsers().getVersion() > config.getUsers().getVersion()) {
+            newer.setUsers(archived.getUsers());
+        }
+        if (archived.getSettings().getVersion() > config.getSettings().getVersion()) {
+            newer.setSettings(archived.getSettings());
+        }
+        return newer.build();
     }
 
     public static void deleteAbandoned(BackupStore archive, long cluster, long history) {

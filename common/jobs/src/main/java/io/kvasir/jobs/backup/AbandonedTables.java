@@ -104,7 +104,16 @@ final class AbandonedTables {
     private void adoptLost(Table table, String archiveName) {
         context.tableArchive(archiveName, table.id())
                 .commitDeletion()
-                .ifPresent(last -> wake(table, archiveName, last));
+                .ifPresent(last -> {
+                    if (!last.getDeleted()) {
+                        LOG.warn(
+                                "Table {} exists only in the archive {}, where it expires within {} days",
+                                table.name(),
+                                archiveName,
+                                last.getDays());
+                    }
+                    wake(table, archiveName, last);
+                });
     }
 
     private void adoptSurvivor(Table table, Optional<Recovery> abandoned, String archiveName) {

@@ -74,7 +74,7 @@ final class StateCopier {
             }
             if (!configContent.equals(copiedConfig) && (!isMarked || isCovered(config, state))) {
                 if (config.getCluster() != 0) {
-                    ConfigCopies.write(configStore.get(), history, config);
+                    write(configStore.get(), config, state);
                 }
                 copiedConfig = configContent;
             }
@@ -84,7 +84,9 @@ final class StateCopier {
         } finally {
             problem =
                     Reverts.ofControlPlane(
-                            state.getBeganAtMs(), archivedHistory == history, context.nowMs());
+                            state.getRecovered() ? 0 : state.getBeganAtMs(),
+                            archivedHistory == history,
+                            context.nowMs());
         }
         if (history > 0 && archivedHistory == history) {
             expireAbandoned(store, map, state);
@@ -108,6 +110,15 @@ final class StateCopier {
             marks.replaceWith(state.getHistory(), state.getMarker());
         }
         return state;
+    }
+
+    /// A recovered control plane can have older users than the archive, from which a take-over or
+    /// `cluster restore-config` has yet to restore them. Its copies must not hide those.
+    private static void write(BackupStore store, ClusterConfig config, MarkStateResponse state) {
+        ConfigCopies.write(
+                store,
+                state.getHistory(),
+                state.getRecovered() ? ConfigCopies.withNewer(store, config) : config);
     }
 
     private static boolean isCovered(ClusterConfig config, MarkStateResponse state) {

@@ -341,6 +341,29 @@ class RevertedClusterTest {
         assertThat(status().hasHistoryFromMs()).isFalse();
     }
 
+    /// A take-over that is running, or is repeated, reads the archive for the newest users.
+    @Test
+    void aRecoveryExpiresLostTablesButHidesNoNewerUsersAndIsNoProblem() {
+        archiveState(map(50, TABLE));
+        map = map(20, "Invoices");
+        MarkStateResponse.Builder state = newHistory().setRecovered(true).setSettingsVersion(1000);
+        StateCopier copier = copier(state);
+        copier.copy(map, users(15), () -> store);
+        ClusterConfig.Builder changed = users(15).toBuilder();
+        changed.getSettingsBuilder().setVersion(1000);
+        copier.copy(map, changed.build(), () -> store);
+
+        assertThat(ConfigCopies.newest(store, CLUSTER))
+                .contains(changed.clone().setUsers(users(40).getUsers()).build());
+        assertThat(copier.problem()).isEmpty();
+        assertThat(status().getDeleted()).isTrue();
+
+        state.setUsersVersion(1001);
+        changed.getUsersBuilder().setVersion(1001);
+        copier.copy(map, changed.build(), () -> store);
+        assertThat(ConfigCopies.newest(store, CLUSTER)).contains(changed.build());
+    }
+
     /// Copies a map and users in the first history.
     private void archiveState(ClusterMap abandoned) {
         copier(MarkStateResponse.newBuilder().setMarker(5).setMapVersion(50).setUsersVersion(40))
