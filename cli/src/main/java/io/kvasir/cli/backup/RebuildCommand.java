@@ -160,7 +160,9 @@ public final class RebuildCommand implements Callable<Integer> {
                         .setSourceWrittenAtMs(source.lastSeenMs())
                         .setIsCopy(isCopy)
                         .setAtCommon(atCommon)
-                        .setLacksData(source.unfinishedFrom().isPresent())
+                        .setLacksData(
+                                source.unfinishedFrom().isPresent()
+                                        || source.historyMismatch().isPresent())
                         .build());
     }
 }

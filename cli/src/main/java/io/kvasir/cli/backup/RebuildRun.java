@@ -145,6 +145,13 @@ final class RebuildRun {
                 ConfigCopies.newest(source.store(), source.id().value())
                         .orElse(ClusterConfig.getDefaultInstance());
         screen.out().println("Rebuilding cluster " + source + ".");
+        source.historyMismatch()
+                .ifPresent(mismatch ->
+                        screen.err()
+                                .println(
+                                        "error: "
+                                                + mismatch
+                                                + "; check the tables, users and settings afterwards"));
         source.unfinishedFrom()
                 .ifPresent(from ->
                         screen.warn(
@@ -229,7 +236,7 @@ final class RebuildRun {
         if (progress.getLacksData()) {
             screen.err()
                     .println(
-                            "error: the archive lacked tables or writes; compare `kvasir table list` with `kvasir backup list`");
+                            "error: the archive lacked tables or writes, or the users that belong to them; compare `kvasir table list` with `kvasir backup list`");
         }
         return progress.getUnfinishedTablesCount() == 0 && !progress.getLacksData() ? 0 : 1;
     }

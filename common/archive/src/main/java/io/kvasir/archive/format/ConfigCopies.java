@@ -64,6 +64,11 @@ public final class ConfigCopies {
         return newer.build();
     }
 
+    /// Returns the history of the newest copy.
+    public static Optional<Long> history(BackupStore archive, long cluster) {
+        return names(archive, cluster).histories().stream().findFirst();
+    }
+
     public static void deleteAbandoned(BackupStore archive, long cluster, long history) {
         names(archive, cluster).deleteBefore(history);
     }

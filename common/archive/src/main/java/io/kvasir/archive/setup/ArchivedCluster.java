@@ -3,7 +3,9 @@ package io.kvasir.archive.setup;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.Heartbeats;
+import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -132,6 +134,21 @@ public record ArchivedCluster(
         return archived.getSetup().hasRebuild() && rebuild.getStage() != Rebuild.Stage.COMPLETE
                 ? Optional.of(new ClusterId(rebuild.getSourceCluster()))
                 : Optional.empty();
+    }
+
+    /// Describes the copy that is from an abandoned history, if the newest map and the newest users
+    /// are from different ones.
+    public Optional<String> historyMismatch() {
+        long ofMap = MapCopies.history(store, id.value()).orElse(0L);
+        return ConfigCopies.history(store, id.value())
+                .filter(ofConfig -> ofConfig != ofMap)
+                .map(ofConfig ->
+                        "cluster %s went back to an earlier state, but the archive has %s only from before that"
+                                .formatted(
+                                        id,
+                                        ofConfig < ofMap
+                                                ? "its users and settings"
+                                                : "its list of tables"));
     }
 
     /// Omits the secrets.

@@ -7,12 +7,16 @@ import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetup.Rebuild;
+import io.kvasir.proto.v1.MapUpdate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +71,24 @@ class ArchivedClusterTest {
         assertThat(latest(ROTATED).store().keyIds()).hasSize(2);
         assertThat(latest(ROTATED).archived().getSetup().getSecretAccessKey()).isEmpty();
         assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("outdated");
+    }
+
+    @Test
+    void reportsTablesAndUsersOfDifferentHistories() {
+        write(1, 10, null, KEY);
+        ArchivedCluster cluster = latest(KEY);
+        MapUpdate map = MapUpdate.newBuilder().setCluster(1).build();
+        ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(1);
+        config.getUsersBuilder().setVersion(40);
+        MapCopies.write(cluster.store(), 1, map);
+        assertThat(cluster.historyMismatch()).isEmpty();
+
+        ConfigCopies.write(cluster.store(), 0, config.build());
+        assertThat(cluster.historyMismatch().orElseThrow()).contains("its users and settings");
+        ConfigCopies.write(cluster.store(), 1, config.build());
+        assertThat(cluster.historyMismatch()).isEmpty();
+        ConfigCopies.write(cluster.store(), 2, config.build());
+        assertThat(cluster.historyMismatch().orElseThrow()).contains("its list of tables");
     }
 
     @Test

@@ -55,13 +55,18 @@ final class Reverts {
         if (beganAtMs == 0 || (isArchived && nowMs - beganAtMs >= REPORTED_MS)) {
             return Optional.empty();
         }
+        String step =
+                isArchived
+                        ? ""
+                        : "if `config-pending` names servers whose copy is newer than the control plane's, stop each, delete the file that it names, and start it again; ";
         return Optional.of(
                 problem(
                         HealthReports.degraded(
                                 "control-plane-reverted",
                                 "the control plane went back to an earlier state before %s, so later changes of tables, users and settings are undone"
                                         .formatted(Instant.ofEpochMilli(beganAtMs)),
-                                "check the users, because removed keys may be valid again; `kvasir backup list` shows the lost tables as deleted"),
+                                step
+                                        + "check the users, because removed keys may be valid again; `kvasir backup list` shows the lost tables as deleted"),
                         isArchived));
     }
 

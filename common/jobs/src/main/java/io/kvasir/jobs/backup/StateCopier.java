@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 /// Invariant: each copy in the archive is covered by a marker that was committed after it was
 /// taken. A router that is merely behind therefore stores an old copy, and begins no history.
 ///
-/// Once a new history is archived, it looks after the [AbandonedTables].
+/// Once the map of a new history is archived, it looks after the [AbandonedTables].
 final class StateCopier {
     /// The longest recovery period.
     private static final long ABANDONED_MS = Duration.ofDays(35).toMillis();
@@ -88,7 +88,7 @@ final class StateCopier {
                             archivedHistory == history,
                             context.nowMs());
         }
-        if (history > 0 && archivedHistory == history) {
+        if (history > 0 && mapContent.equals(copiedMap)) {
             expireAbandoned(store, map, state);
         }
         compared = inputs;
@@ -141,7 +141,9 @@ final class StateCopier {
                 && context.tables().clockSkewMs().isPresent()
                 && context.nowMs() - state.getBeganAtMs() > ABANDONED_MS) {
             MapCopies.deleteAbandoned(store, map.cluster(), history);
-            ConfigCopies.deleteAbandoned(store, map.cluster(), history);
+            if (archivedHistory == history) {
+                ConfigCopies.deleteAbandoned(store, map.cluster(), history);
+            }
         }
     }
 }

@@ -341,6 +341,23 @@ class RevertedClusterTest {
         assertThat(status().hasHistoryFromMs()).isFalse();
     }
 
+    /// Routers that did not go back keep their users, which have a higher version.
+    @Test
+    void lostTablesExpireAlthoughRoutersHoldTheAbandonedUsers() {
+        archiveState(map(50, TABLE));
+        map = map(20, "Invoices");
+        StateCopier copier = copier(newHistory());
+        copier.copy(map, users(40), () -> store);
+
+        assertThat(status().getDeleted()).isTrue();
+
+        days(36);
+        copier.copy(map, users(40), () -> store);
+        assertThat(ConfigCopies.newest(store, CLUSTER)).contains(users(40));
+        assertThat(copier.problem().map(RevertedClusterTest::summary))
+                .contains("DEGRADED control-plane-reverted");
+    }
+
     /// A take-over that is running, or is repeated, reads the archive for the newest users.
     @Test
     void aRecoveryExpiresLostTablesButHidesNoNewerUsersAndIsNoProblem() {
