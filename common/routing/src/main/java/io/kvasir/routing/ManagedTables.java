@@ -66,7 +66,7 @@ public final class ManagedTables {
     }
 
     /// Has the control plane check the archive's markers, and commit one for its present state. One
-    /// of an earlier release does neither.
+    /// of an earlier release does neither, so it has gone back if the archive has markers.
     public MarkStateResponse markState(MarkStateRequest archived, Deadline deadline) {
         try {
             return DataPlane.await(
@@ -80,7 +80,9 @@ public final class ManagedTables {
             if (e.code() != ErrorCode.UNSUPPORTED) {
                 throw e;
             }
-            return MarkStateResponse.newBuilder().setHistory(archived.getHistory()).build();
+            return MarkStateResponse.newBuilder()
+                    .setHistory(archived.getHistory() + (archived.getMarkersCount() > 0 ? 1 : 0))
+                    .build();
         }
     }
 

@@ -6,6 +6,7 @@ import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
+import io.kvasir.control.state.History;
 import io.kvasir.control.state.ManagedChanges;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.cluster.Level;
@@ -147,25 +148,15 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 reply,
                 () -> {
                     gate.passReadBarrier();
-                    Calls.run(
-                            commands,
-                            gate,
+                    var command =
                             new Command.MarkState(
                                     request.getHistory(),
                                     request.getMarkersList(),
                                     ThreadLocalRandom.current().nextLong(),
-                                    clock.instant()));
+                                    clock.instant());
+                    Calls.run(commands, gate, command);
                     gate.passReadBarrier();
-                    ClusterState now = state.get();
-                    return MarkStateResponse.newBuilder()
-                            .setHistory(Math.max(now.history().number(), request.getHistory()))
-                            .setBeganAtMs(now.history().beganAtMs())
-                            .setRecovered(now.history().isRecovered())
-                            .setMarker(now.history().markers().newest())
-                            .setMapVersion(now.history().markedVersion())
-                            .setUsersVersion(now.config().users().getVersion())
-                            .setSettingsVersion(now.config().settings().getVersion())
-                            .build();
+                    return History.response(state.get(), command);
                 });
     }
 

@@ -2,6 +2,7 @@ package io.kvasir.control.state;
 
 import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.Markers;
+import io.kvasir.proto.internal.v1.MarkStateResponse;
 import io.kvasir.proto.internal.v1.StateHistory;
 import java.util.Collections;
 
@@ -55,6 +56,26 @@ public record History(long number, long beganAtMs, boolean isRecovered, Markers 
                 (state.version() + 1) << RANDOM_BITS
                         | command.random() >>> (Long.SIZE - RANDOM_BITS);
         return Evaluation.done(new StateRecord.HistoryPut(next.with(next.markers.with(marker))));
+    }
+
+    /// Describes the state after [#mark]. Below level 12 nothing is stored, so markers in the
+    /// archive prove a revert or a recovery. The response then has no marker, and names the history
+    /// that [#mark] will begin after the upgrade.
+    public static MarkStateResponse response(ClusterState state, Command.MarkState archived) {
+        boolean isUnmarked = !state.level().has(Level.REVERTED_DISKS) && !state.isRecoverable();
+        History history =
+                isUnmarked
+                        ? state.history().after(archived, state.config().recoveredVersion())
+                        : state.history();
+        return MarkStateResponse.newBuilder()
+                .setHistory(Math.max(history.number, archived.history()))
+                .setBeganAtMs(history.beganAtMs)
+                .setRecovered(history.isRecovered)
+                .setMarker(history.markers.newest())
+                .setMapVersion(isUnmarked ? state.version() : history.markedVersion())
+                .setUsersVersion(state.config().users().getVersion())
+                .setSettingsVersion(state.config().settings().getVersion())
+                .build();
     }
 
     private History after(Command.MarkState archived, long recoveredVersion) {

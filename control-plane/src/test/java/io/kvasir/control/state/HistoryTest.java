@@ -9,6 +9,7 @@ import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.internal.v1.MarkStateResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -110,6 +111,34 @@ class HistoryTest {
         mark(new Archived(1, List.of(5L)));
 
         assertThat(state.history()).isEqualTo(History.FIRST);
+    }
+
+    @Test
+    void aRevertToAnEarlierLevelReportsTheHistoryThatTheUpgradeWillStore() {
+        form(Level.MOVING_MACHINES);
+        assertThat(response(Archived.NONE).getHistory()).isZero();
+        ClusterState snapshot = state;
+        run(new Command.RaiseLevel(Level.OF_BUILD, CLUSTER));
+        Archived abandoned = mark(Archived.NONE);
+        state = ClusterState.EMPTY;
+        assertThat(response(abandoned)).isEqualTo(MarkStateResponse.getDefaultInstance());
+        state = snapshot;
+
+        assertThat(response(abandoned))
+                .isEqualTo(
+                        MarkStateResponse.newBuilder()
+                                .setHistory(1)
+                                .setBeganAtMs(now.toEpochMilli())
+                                .setMapVersion(state.version())
+                                .build());
+        run(new Command.RaiseLevel(Level.OF_BUILD, CLUSTER));
+        assertThat(mark(abandoned).history()).isOne();
+    }
+
+    private MarkStateResponse response(Archived archived) {
+        mark(archived);
+        return History.response(
+                state, new Command.MarkState(archived.history, archived.markers, 0, now));
     }
 
     private Archived mark(Archived archived) {

@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 /// 3. It stores that marker, and then the copies, under the number of the history.
 ///
 /// Invariant: each copy in the archive is covered by a marker that was committed after it was
-/// taken. A router that is merely behind therefore stores an old copy, and begins no history.
+/// taken. A router that is merely behind therefore stores an old copy, and begins no history. Below
+/// level 12 there are no markers. If the archive has some, the copies go into the next history.
 ///
 /// Once the map of a new history is archived, it looks after the [AbandonedTables].
 final class StateCopier {
@@ -61,9 +62,10 @@ final class StateCopier {
             return;
         }
         BackupStore store = context.store("");
-        MarkStateResponse state = mark(store, map.cluster());
+        HistoryMarks marks = new HistoryMarks(store, map.cluster());
+        MarkStateResponse state = mark(marks);
         long history = state.getHistory();
-        boolean isMarked = state.getMarker() != 0;
+        boolean isMarked = state.getMarker() != 0 || !marks.markers().isEmpty();
         List<?> mapContent = List.of(stores, history, map.version(), List.copyOf(map.tables()));
         List<?> configContent = List.of(stores, history, config);
         try {
@@ -98,8 +100,7 @@ final class StateCopier {
         return problem;
     }
 
-    private MarkStateResponse mark(BackupStore store, long cluster) {
-        HistoryMarks marks = new HistoryMarks(store, cluster);
+    private MarkStateResponse mark(HistoryMarks marks) {
         MarkStateResponse state =
                 controlPlane.apply(
                         MarkStateRequest.newBuilder()
@@ -109,7 +110,10 @@ final class StateCopier {
         if (state.getMarker() != 0) {
             marks.replaceWith(state.getHistory(), state.getMarker());
         }
-        return state;
+        // A control plane of an earlier release reports no time.
+        return state.getHistory() > marks.history() && state.getBeganAtMs() == 0
+                ? state.toBuilder().setBeganAtMs(context.nowMs()).build()
+                : state;
     }
 
     /// A recovered control plane can have older users than the archive, from which a take-over or

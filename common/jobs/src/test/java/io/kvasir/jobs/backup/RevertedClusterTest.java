@@ -341,6 +341,27 @@ class RevertedClusterTest {
         assertThat(status().hasHistoryFromMs()).isFalse();
     }
 
+    @Test
+    void aControlPlaneWithoutMarkersDoesNotContinueAnArchiveThatHasSome() {
+        ClusterMap abandoned = map(50, TABLE);
+        archiveState(abandoned);
+        map = map(60, "Invoices");
+        copier(MarkStateResponse.newBuilder()).copy(map, users(41), () -> store);
+        assertThat(MapCopies.newest(store, CLUSTER)).contains(abandoned.toUpdate());
+        assertThat(ConfigCopies.newest(store, CLUSTER)).contains(users(40));
+
+        // The response of a release that cannot check markers.
+        StateCopier copier = copier(MarkStateResponse.newBuilder().setHistory(1));
+        copier.copy(map, users(41), () -> store);
+        assertThat(copier.problem().map(RevertedClusterTest::summary))
+                .contains("DEGRADED control-plane-reverted");
+
+        map = map(20, "Invoices");
+        copier(newHistory().clearMarker()).copy(map, users(15), () -> store);
+        assertThat(MapCopies.newest(store, CLUSTER)).contains(map.toUpdate());
+        assertThat(new HistoryMarks(store, CLUSTER).markers()).containsExactly(5L);
+    }
+
     /// Routers that did not go back keep their users, which have a higher version.
     @Test
     void lostTablesExpireAlthoughRoutersHoldTheAbandonedUsers() {
