@@ -39,6 +39,9 @@ public final class TableArchive {
     private static final Pattern EXPIRY = Pattern.compile(EXPIRED + "([0-9a-f]{16})(-all)?");
     private static final int LISTINGS_MAX = 4;
 
+    /// Enough to pass the records of expiry, which sort before the log segments.
+    private static final int FIRST_NAMES = 100;
+
     /// The data objects that one garbage collection deletes. Archiving waits meanwhile.
     static final int DELETIONS_MAX = 2_000;
 
@@ -79,13 +82,16 @@ public final class TableArchive {
                         ? archive.directories("recovery/").stream()
                                 .filter(ENTRY.asMatchPredicate())
                                 .filter(id -> !listed.contains(id))
-                                .filter(id ->
-                                        !archive.listFirst("recovery/" + id + "/manifests/", 1)
-                                                .isEmpty())
+                                .filter(id -> new TableArchive(archive, id).hasManifests())
                         : Stream.empty();
         return Stream.concat(listed.stream(), stored)
                 .map(id -> new TableArchive(archive, id))
                 .toList();
+    }
+
+    private boolean hasManifests() {
+        return archive.listFirst(manifests, FIRST_NAMES).stream()
+                .anyMatch(name -> Span.parse(name).isPresent());
     }
 
     /// Names are hashed, because some are not valid or not distinct in file systems.
@@ -461,7 +467,9 @@ public final class TableArchive {
 
     /// Deletes what is needed neither for the versions from `horizon` on nor for a pin. Manifests
     /// go first, so an interrupted run leaves no window with missing data.
-    public Remains collectGarbage(long horizon, long nowMs) {
+    ///
+    /// @param recordsExpiry false while 0.6.0 can return, which takes the record for a manifest
+    public Remains collectGarbage(long horizon, long nowMs, boolean recordsExpiry) {
         Timeline timeline = timeline();
         long needed = timeline.neededFrom(Math.min(horizon, lowestPin(nowMs)));
         Timeline.Expiry expiry = new Timeline.Expiry(needed, timeline.end() < needed);
@@ -469,7 +477,7 @@ public final class TableArchive {
                 Stream.concat(timeline.bases().stream(), timeline.segments().stream())
                         .filter(expiry::covers)
                         .toList();
-        if (!spans.isEmpty() && needed > timeline.expiry().neededFrom()) {
+        if (recordsExpiry && !spans.isEmpty() && needed > timeline.expiry().neededFrom()) {
             record(expiry);
         }
         deleteSuperseded(timeline);

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,7 +151,7 @@ class ArchiveFormatTest {
         objects.delete(oldest);
         assertThat(problems(plain)).containsExactly("archive object " + oldest + " is missing");
 
-        table.collectGarbage(38, 0);
+        table.collectGarbage(38, 0, true);
         assertThat(problems(plain)).isEmpty();
     }
 
@@ -249,15 +250,15 @@ class ArchiveFormatTest {
                 record("c", 0, "1"));
         table.pin(15, 1000);
 
-        assertThat(table.collectGarbage(28, 999)).isEqualTo(TableArchive.Remains.HISTORY);
+        assertThat(table.collectGarbage(28, 999, true)).isEqualTo(TableArchive.Remains.HISTORY);
         assertHoldsSample(plain);
 
-        assertThat(table.collectGarbage(28, 1001)).isEqualTo(TableArchive.Remains.HISTORY);
+        assertThat(table.collectGarbage(28, 1001, true)).isEqualTo(TableArchive.Remains.HISTORY);
         assertThat(table.timeline().windows()).containsExactly(new Timeline.Window(26, 30));
         assertThat(read(table.items(28, KeySelection.ALL))).containsExactly("a=3", "c=1");
         assertThat(problems(plain)).isEmpty();
 
-        assertThat(table.collectGarbage(31, 1001)).isEqualTo(TableArchive.Remains.NOTHING);
+        assertThat(table.collectGarbage(31, 1001, true)).isEqualTo(TableArchive.Remains.NOTHING);
         table.unregister(TABLE.getName());
         assertThat(objects.list("recovery/")).isEmpty();
     }
@@ -276,7 +277,7 @@ class ArchiveFormatTest {
                         }),
                         TABLE.getId());
 
-        if (collected.collectGarbage(horizon, 0) == TableArchive.Remains.NOTHING) {
+        if (collected.collectGarbage(horizon, 0, true) == TableArchive.Remains.NOTHING) {
             collected.unregister(TABLE.getName());
         }
 
@@ -297,7 +298,7 @@ class ArchiveFormatTest {
                     progress -> {
                         if (progress.objects() == at) {
                             new BackupCatalog(plain).delete(BACKUP, 0);
-                            var _ = table.collectGarbage(horizon, 0);
+                            var _ = table.collectGarbage(horizon, 0, true);
                         }
                     };
 
@@ -309,12 +310,25 @@ class ArchiveFormatTest {
     @Test
     void namesALossAfterAGarbageCollection() {
         writeSampleWithSecondBase();
-        var _ = table.collectGarbage(28, 0);
+        var _ = table.collectGarbage(28, 0, true);
         objects.list("recovery/id-1/manifests/").stream()
                 .filter(object -> !object.key().contains("expired"))
                 .forEach(object -> objects.delete(object.key()));
 
         assertThat(problems(plain)).singleElement().asString().contains("log-*");
+    }
+
+    @Test
+    void aLeftoverRecordOfExpiryIsNoTable() {
+        writeSampleWithSecondBase();
+        var _ = table.collectGarbage(28, 0, true);
+        Stream.of("tables/", "recovery/")
+                .flatMap(directory -> objects.list(directory).stream())
+                .filter(object -> !object.key().contains("expired"))
+                .forEach(object -> objects.delete(object.key()));
+
+        assertThat(objects.list("recovery/")).hasSize(1);
+        assertThat(problems(plain)).isEmpty();
     }
 
     private void writeSampleWithSecondBase() {
@@ -334,9 +348,9 @@ class ArchiveFormatTest {
             objects.put("recovery/id-1/data/%016x-%016x".formatted(1, i), new byte[0]);
         }
 
-        assertThat(table.collectGarbage(12, 0)).isEqualTo(TableArchive.Remains.GARBAGE);
+        assertThat(table.collectGarbage(12, 0, true)).isEqualTo(TableArchive.Remains.GARBAGE);
         assertThat(objects.list("")).hasSize(needed + 5);
-        assertThat(table.collectGarbage(12, 0)).isEqualTo(TableArchive.Remains.HISTORY);
+        assertThat(table.collectGarbage(12, 0, true)).isEqualTo(TableArchive.Remains.HISTORY);
         assertThat(objects.list("")).hasSize(needed);
         assertHoldsSample(plain);
     }

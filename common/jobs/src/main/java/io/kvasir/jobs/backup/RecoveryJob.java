@@ -11,6 +11,7 @@ import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ArchiveFile;
@@ -448,7 +449,9 @@ public final class RecoveryJob implements JobHandler {
         } else {
             lease.checkpoint(state.clearScan().clearSegment().build());
         }
-        TableArchive.Remains remains = archive.collectGarbage(horizon, nowMs);
+        TableArchive.Remains remains =
+                archive.collectGarbage(
+                        horizon, nowMs, context.jobs().supports(Level.REVERTED_DISKS));
         if (remains == TableArchive.Remains.GARBAGE) {
             lease.checkpoint(state.clearCollectedAtMs().build());
         }

@@ -180,6 +180,18 @@ class RevertedClusterTest {
         assertThat(status().hasHistoryFromMs()).isFalse();
     }
 
+    /// 0.6.0 would never delete the record, and would take it for a table that has lost its log.
+    @Test
+    void expiryIsRecordedOnlyOnceARollbackIsImpossible() {
+        level = Level.MOVING_MACHINES;
+        days(5);
+        assertThat(objects.list("recovery/" + TABLE + "/manifests/expired")).isEmpty();
+
+        level = Level.OF_BUILD;
+        days(5);
+        assertThat(objects.list("recovery/" + TABLE + "/manifests/expired")).hasSize(1);
+    }
+
     @Test
     void aLogThatWasSwitchedOffHasOnlyAGap() {
         now = now.plusSeconds(5);
