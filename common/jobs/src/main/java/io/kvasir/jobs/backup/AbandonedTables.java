@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class AbandonedTables {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedTables.class);
     private static final int CALL_SECONDS = 10;
+    private static final int BATCH_TABLES_MAX = 16;
 
     /// @param recovery the table's setting in the last abandoned map that has the table
     private record Candidate(Table table, Optional<Recovery> recovery) {}
@@ -65,9 +66,17 @@ final class AbandonedTables {
         all.values().stream().filter(each -> !hasKeptRecovery(each, map)).forEach(candidates::add);
     }
 
-    void adopt(ClusterMap map) {
-        while (!candidates.isEmpty()) {
-            adopt(candidates.remove(), map);
+    /// Handles a few tables, so that the router's copies of the map and the users wait little. A
+    /// table that fails is tried again after the others.
+    void adoptNext(ClusterMap map) {
+        for (int left = Math.min(BATCH_TABLES_MAX, candidates.size()); left > 0; left--) {
+            Candidate candidate = candidates.remove();
+            try {
+                adopt(candidate, map);
+            } catch (RuntimeException e) {
+                candidates.add(candidate);
+                throw e;
+            }
         }
     }
 

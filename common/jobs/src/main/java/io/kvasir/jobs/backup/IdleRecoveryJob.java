@@ -101,8 +101,7 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
         // If the spans that this job wrote are gone from the archive, the tables' own objects may
         // be gone too. Their jobs are then woken, which notice and replace what is missing.
         // So are they if the archive is ahead of this job. The job table may then have gone back,
-        // to
-        // a time at which a table was idle that has been written and archived since.
+        // to a time at which a table was idle that has been written and archived since.
         boolean hasMarkers = context.jobs().supports(Level.REVERTED_DISKS);
         boolean isIntact =
                 (!known.isEmpty() || state.getSpans().getTablesCount() == 0)
@@ -119,12 +118,14 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
             if (!isIntact
                     || !spans.equals(state.getSpans())
                     || tables.stream().anyMatch(RecoveryJobState::hasIdle)) {
+                IdleRecoveryState.Builder intended =
+                        state.toBuilder().setSequence(known.nextSequence() + 1);
+                // Recorded first, because a crash after the write would look like a revert.
+                if (hasMarkers) {
+                    lease.checkpoint(intended.build());
+                }
                 known.replaceWith(next, store, state.getWriter(), context.random());
-                lease.checkpoint(
-                        state.toBuilder()
-                                .setSpans(spans)
-                                .setSequence(known.nextSequence() + 1)
-                                .build());
+                lease.checkpoint(intended.setSpans(spans).build());
             }
         } finally {
             if (isIntact) {

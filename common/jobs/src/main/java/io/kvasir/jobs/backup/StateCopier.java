@@ -41,6 +41,7 @@ final class StateCopier {
     private List<?> copiedMap = List.of();
     private List<?> copiedConfig = List.of();
     private long adoptedHistory;
+    private Optional<AbandonedTables> abandoned = Optional.empty();
     private long archivedHistory;
     private volatile Optional<HealthProblem> problem = Optional.empty();
 
@@ -58,9 +59,18 @@ final class StateCopier {
         }
         List<?> inputs =
                 List.of(stores, map, config, context.nowMs() / context.interval().toMillis());
-        if (inputs.equals(compared)) {
-            return;
+        if (!inputs.equals(compared)) {
+            copyChanges(stores, map, config, configStore);
+            compared = inputs;
         }
+        abandoned.ifPresent(tables -> tables.adoptNext(map));
+    }
+
+    private void copyChanges(
+            Map<String, BackupStore> stores,
+            ClusterMap map,
+            ClusterConfig config,
+            Supplier<BackupStore> configStore) {
         BackupStore store = context.store("");
         HistoryMarks marks = new HistoryMarks(store, map.cluster());
         MarkStateResponse state = mark(marks);
@@ -93,7 +103,6 @@ final class StateCopier {
         if (history > 0 && mapContent.equals(copiedMap)) {
             expireAbandoned(store, map, state);
         }
-        compared = inputs;
     }
 
     Optional<HealthProblem> problem() {
@@ -133,12 +142,13 @@ final class StateCopier {
     private void expireAbandoned(BackupStore store, ClusterMap map, MarkStateResponse state) {
         long history = state.getHistory();
         if (adoptedHistory != history) {
-            new AbandonedTables(
-                            context,
-                            MapCopies.abandoned(store, map.cluster(), history),
-                            map,
-                            state.getBeganAtMs())
-                    .adopt(map);
+            abandoned =
+                    Optional.of(
+                            new AbandonedTables(
+                                    context,
+                                    MapCopies.abandoned(store, map.cluster(), history),
+                                    map,
+                                    state.getBeganAtMs()));
             adoptedHistory = history;
         }
         if (state.getBeganAtMs() > 0

@@ -43,6 +43,7 @@ import io.kvasir.routing.map.ClusterMap;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -173,6 +174,34 @@ class IdleRecoveryTest {
         rounds(1);
         map = ClusterMap.EMPTY;
         assertThat(points.recoverable(TABLE, "").getFirst().getDays()).isEqualTo(3);
+    }
+
+    @Test
+    void aFailureAfterTheSpansAreStoredWakesNoTable() {
+        var before = objects.list("recovery/idle/");
+        BackupStore failing =
+                context.store("")
+                        .guardedBy(() -> {
+                            if (!objects.list("recovery/idle/").equals(before)) {
+                                throw new UncheckedIOException(new IOException("S3 is down"));
+                            }
+                        });
+        now = now.plus(INTERVAL);
+        Lease lease = jobs.acquire(jobs.due().getFirst()).orElseThrow();
+        lease.run(
+                new IdleRecoveryJob(
+                        new BackupContext(
+                                context.tables(),
+                                logs,
+                                jobs,
+                                new TreeMap<>(Map.of("main", failing)),
+                                context.random(),
+                                INTERVAL,
+                                _ -> 1)));
+        assertThat(lease.job().error()).contains("S3 is down");
+        rounds(3);
+
+        assertThat(runs).isEqualTo(3);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.kvasir.jobs.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
@@ -20,6 +21,8 @@ import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.model.Versions;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.proto.ClusterCodec;
@@ -40,10 +43,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -372,6 +378,47 @@ class RevertedClusterTest {
         copier(newHistory().clearMarker()).copy(map, users(15), () -> store);
         assertThat(MapCopies.newest(store, CLUSTER)).contains(map.toUpdate());
         assertThat(new HistoryMarks(store, CLUSTER).markers()).containsExactly(5L);
+    }
+
+    @Test
+    void lostTablesAreAdoptedInBatchesThatAFailureDoesNotRestart() {
+        ClusterMap abandoned = map(50, TABLE);
+        for (int i = 0; i < 99; i++) {
+            abandoned = abandoned.with(map(50, "Lost" + i).tables().iterator().next());
+        }
+        archiveState(abandoned);
+        map = map(20, "Invoices");
+        AtomicInteger lookups = new AtomicInteger();
+        MapTables tables =
+                new MapTables(() -> {
+                    if (lookups.incrementAndGet() == 50) {
+                        throw new RequestFailedException(ErrorCode.UNAVAILABLE, "no leader");
+                    }
+                    return map;
+                });
+        MarkStateResponse state = newHistory().build();
+        StateCopier copier =
+                new StateCopier(
+                        new BackupContext(
+                                tables,
+                                partitions,
+                                jobs,
+                                context.stores(),
+                                context.random(),
+                                INTERVAL,
+                                _ -> 1),
+                        _ -> state);
+        Runnable round = () -> copier.copy(map, users(15), () -> store);
+
+        assertThat(catchThrowable(round::run)).isNull();
+        assertThat(lookups).hasValueBetween(1, 20);
+        assertThat(
+                        Stream.generate(() -> catchThrowable(round::run))
+                                .limit(20)
+                                .filter(Objects::nonNull))
+                .hasSize(1);
+        assertThat(lookups).hasValue(101);
+        assertThat(status().getDeleted()).isTrue();
     }
 
     /// Routers that did not go back keep their users, which have a higher version.
