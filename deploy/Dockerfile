@@ -16,10 +16,11 @@ COPY tools /opt/kvasir/tools
 ENV KVASIR_REHEARSAL=off
 RUN /opt/kvasir/kvasir rehearse || echo "The rehearsal failed: servers will start more slowly." \
  && ln -s /opt/kvasir/kvasir /usr/local/bin/kvasir \
- && install -d -o 10001 -g 10001 /var/lib/kvasir /var/lib/kvasir-home
+ && install -d -o 10001 -g 10001 /var/lib/kvasir /var/lib/kvasir-state
 
-# `kvasir start` records its membership there, outside the data volume.
-ENV HOME=/var/lib/kvasir-home
+# Servers record there, outside the data volume, that they have had data. HOME must stay unwritable: if the volume belongs to
+# another user, `kvasir start` would create a cluster in it, which is lost with the container.
+ENV KVASIR_STATE=/var/lib/kvasir-state
 USER 10001:10001
 WORKDIR /var/lib/kvasir
 VOLUME /var/lib/kvasir

@@ -24,15 +24,15 @@ services:
   kvasir-1:
     <<: *machine
     ports: ["127.0.0.1:8001:8000"]
-    volumes: ["data-1:/var/lib/kvasir", "home-1:/var/lib/kvasir-home"]
+    volumes: ["data-1:/var/lib/kvasir", "state-1:/var/lib/kvasir-state"]
   kvasir-2:
     <<: *machine
     ports: ["127.0.0.1:8002:8000"]
-    volumes: ["data-2:/var/lib/kvasir", "home-2:/var/lib/kvasir-home"]
+    volumes: ["data-2:/var/lib/kvasir", "state-2:/var/lib/kvasir-state"]
   kvasir-3:
     <<: *machine
     ports: ["127.0.0.1:8003:8000"]
-    volumes: ["data-3:/var/lib/kvasir", "home-3:/var/lib/kvasir-home"]
+    volumes: ["data-3:/var/lib/kvasir", "state-3:/var/lib/kvasir-state"]
 
 volumes:
   data-1:
@@ -40,6 +40,6 @@ volumes:
   data-3:
   # These record that the machines have been members, so that they create no second cluster if their data is not mounted. Keep them
   # here if you move the data to other disks. `docker compose down --volumes` deletes all, to begin again.
-  home-1:
-  home-2:
-  home-3:
+  state-1:
+  state-2:
+  state-3:

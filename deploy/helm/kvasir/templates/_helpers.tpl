@@ -117,6 +117,9 @@ env:
   - name: KVASIR_HEAP
     value: {{ . | quote }}
   {{- end }}
+  # The image's directory is read-only here, and a pod does not start without its volume.
+  - name: KVASIR_STATE
+    value: ""
   {{- include "kvasir.secured" (list . "env") | indent 2 }}
 resources:
   {{- toYaml .values.resources | nindent 2 }}

@@ -53,12 +53,13 @@ class ProvisioningExamplesTest {
                 .hasSameSizeAs(services)
                 .doesNotHaveDuplicates()
                 .allMatch(each -> each.endsWith(":" + volume));
-        String home = found("(?m)^ENV HOME=(.+)", text("deploy/Dockerfile")).getFirst();
-        assertThat(Path.of(home).startsWith(volume)).isFalse();
+        assertThat(text("deploy/Dockerfile")).doesNotContain("HOME=");
+        String state = found("(?m)^ENV KVASIR_STATE=(.+)", text("deploy/Dockerfile")).getFirst();
+        assertThat(Path.of(state).startsWith(volume)).isFalse();
         assertThat(file.get("services").findValues("volumes"))
                 .map(each -> each.path(1).asText())
                 .doesNotHaveDuplicates()
-                .allMatch(each -> each.endsWith(":" + home));
+                .allMatch(each -> each.endsWith(":" + state));
         List<String> commands =
                 found(
                         "(?:--rm|exec kvasir-1) (kvasir [a-z0-9 -]+)",
