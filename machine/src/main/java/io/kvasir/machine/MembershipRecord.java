@@ -47,6 +47,27 @@ public record MembershipRecord(Path state, Path data) {
         return namedState(environment).orElse(Path.of(home, ".local/state/kvasir"));
     }
 
+    /// Rejects a first start in the home directory, if the system's directory has been a member.
+    /// The mount point of a missing disk may not be writable, which changes the default directory.
+    /// Once the one in the home directory exists, it stays the default, also after the mount.
+    ///
+    /// @throws IOException in that case; a service manager then tries again
+    public static void requireNoFallback(Map<String, String> environment) throws IOException {
+        Path state = usualState(environment);
+        Path usual = MachineDirectory.usual(environment).path();
+        if (!environment.getOrDefault(MachineDirectory.VARIABLE, "").isEmpty()
+                || new MembershipRecord(state, usual).explainMissingData().isPresent()) {
+            return;
+        }
+        Optional<String> missing =
+                new MembershipRecord(state, MachineDirectory.ofSystem().path())
+                        .explainMissingData();
+        if (missing.isPresent()) {
+            throw new IOException(
+                    missing.get() + ". If the disk is new, let this user write to it");
+        }
+    }
+
     /// Durable when this returns. Writes nothing if the record exists.
     public void store() throws IOException {
         for (Path path : paths()) {

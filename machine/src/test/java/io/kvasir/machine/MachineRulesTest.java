@@ -68,6 +68,23 @@ class MachineRulesTest {
         assertThat(new MembershipRecord(state, path.resolve("new")).explainMissingData()).isEmpty();
     }
 
+    @Test
+    void doesNotBeginInTheHomeDirectoryIfTheSystemsHasBeenAMember() throws IOException {
+        Map<String, String> environment = Map.of("HOME", path.toString());
+        Path state = MembershipRecord.usualState(environment);
+        // Makes it the default also where the system's directory is writable.
+        Path own = Files.createDirectories(path.resolve(".local/share/kvasir/machine"));
+        MembershipRecord.requireNoFallback(environment);
+
+        new MembershipRecord(state, MachineDirectory.ofSystem().path()).store();
+
+        assertThatThrownBy(() -> MembershipRecord.requireNoFallback(environment))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("/var/lib/kvasir/machine", "mount its disk");
+        MembershipRecord.requireNoFallback(
+                Map.of("HOME", path.toString(), MachineDirectory.VARIABLE, own.toString()));
+    }
+
     /// An `IOException` lets a service manager try again, in case the network is still starting.
     @Test
     void aMemberDoesNotStartWithoutItsAddress() throws Exception {

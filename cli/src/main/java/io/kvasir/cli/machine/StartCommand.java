@@ -116,7 +116,11 @@ public final class StartCommand implements Callable<Integer> {
         Optional<SharedConfiguration> shared =
                 isListed ? Optional.of(sharedOptions.read()) : Optional.empty();
         boolean isFounder = isNew && join.isEmpty() && !isListed;
-        Optional<String> missingData = isNew ? missingData(directory) : Optional.empty();
+        if (isNew && data == null) {
+            MembershipRecord.requireNoFallback(System.getenv());
+        }
+        Optional<String> missingData =
+                isNew ? record(directory).explainMissingData() : Optional.empty();
         if (isFounder && missingData.isPresent()) {
             // As an IOException, it lets a service manager try again until the disk is mounted.
             throw new IOException(missingData.get());
@@ -151,17 +155,6 @@ public final class StartCommand implements Callable<Integer> {
 
     private static MembershipRecord record(MachineDirectory directory) {
         return new MembershipRecord(MembershipRecord.usualState(System.getenv()), directory.path());
-    }
-
-    /// The mount point of a missing disk may not be writable, which changes the default directory.
-    private Optional<String> missingData(MachineDirectory directory) throws IOException {
-        Optional<String> own = record(directory).explainMissingData();
-        boolean isDefault =
-                data == null
-                        && System.getenv().getOrDefault(MachineDirectory.VARIABLE, "").isEmpty();
-        return own.isEmpty() && isDefault
-                ? record(MachineDirectory.ofSystem()).explainMissingData()
-                : own;
     }
 
     /// A member must start even if there is no place for the record, as in a read-only container.
