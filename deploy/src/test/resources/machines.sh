@@ -218,7 +218,7 @@ take-over() {
   [ "$(cksum <"$folder/m2/members")" = "$members" ]
 
   step "interrupt the take-over, and repeat it"
-  KVASIR_DATA=$folder/m2 ip netns exec h2 "$kvasir" machine take-over --apply &
+  KVASIR_DATA=$folder/m2 ip netns exec h2 "$kvasir" machine take-over --apply --accept-old-users &
   command=$!
   await test -e "$folder/m2/take-over"
   [[ $(on 2 machine take-over --apply 2>&1) = *'is running on this machine'* ]]
@@ -228,7 +228,7 @@ take-over() {
   await test "$folder/m2/take-over" -nt "$folder/preview"
   kill -9 "$command"
   wait "$command" || true
-  on 2 machine take-over --apply --time-limit 240
+  on 2 machine take-over --apply --accept-old-users --time-limit 240
   on 2 item put Load id=recovered --timeout 10
   await is_ready 2 200
   # The first load may have failed during the outage.

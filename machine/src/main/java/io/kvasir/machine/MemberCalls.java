@@ -97,10 +97,11 @@ public final class MemberCalls implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns the versions of the leader's configuration, without its users and secrets.
-    public FetchConfigResponse configVersions() {
+    /// Returns the leader's users and settings, without its secrets.
+    public FetchConfigResponse config() {
         return call(
-                ConfigStoreGrpc.getFetchConfigMethod(), FetchConfigRequest.getDefaultInstance());
+                ConfigStoreGrpc.getFetchConfigMethod(),
+                FetchConfigRequest.newBuilder().setUsersVersion(0).build());
     }
 
     /// Hands a copy back, as a router does. A recovered control plane takes it if it is the newest.

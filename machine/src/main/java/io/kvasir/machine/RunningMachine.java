@@ -33,7 +33,6 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +57,6 @@ public final class RunningMachine implements AutoCloseable {
     private final InProcessPort inProcess;
     private final MachinePages pages;
     private final Agent agent;
-    private final LeaderContact contact;
     private final CountDownLatch registered = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -100,7 +98,6 @@ public final class RunningMachine implements AutoCloseable {
         this.settings = settings;
         this.parts = parts;
         id = directory.self().getId();
-        contact = new LeaderContact(directory);
         tls = new MemberTls(parts.add(TlsMaterial.loadIgnoringDates(directory.tls())));
         inProcess = new InProcessPort(parts.add(NetworkThreads.start()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -140,9 +137,7 @@ public final class RunningMachine implements AutoCloseable {
     private void run() {
         try {
             do {
-                boolean hasLeader = agent.refresh();
-                contact.update(hasLeader, Instant.now());
-                if (hasLeader) {
+                if (agent.refresh()) {
                     registered.countDown();
                 }
                 Optional<Machine> self = agent.self();

@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The file through which `kvasir machine take-over` asks its machine for a new control plane, and
-/// in which it remembers the lost machines until it has finished.
+/// in which it remembers the lost machines and the required users until it has finished.
 ///
 /// The command may run as root, and the machine may be running. The command therefore changes no
 /// other file, and leaves the rest to the machine's own process ([TakeOverRestart]).
@@ -117,18 +117,21 @@ public final class TakeOverFile implements AutoCloseable {
         Files.writeString(directory.file(NAME), reason + "\n", APPEND);
     }
 
-    /// The file has one line for each component of the request.
+    /// The lines are the recovery with any version of the users, the lost machines, the followed
+    /// one, and the failure.
     private static Optional<TakeOverRequest> parse(FileChannel channel) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
         channel.read(bytes, 0);
         String[] lines = UTF_8.decode(bytes.flip()).toString().split("\n", 4);
-        if (lines.length < 4 || !lines[0].matches("[0-9a-f]{1,16}")) {
+        if (lines.length < 4 || !lines[0].matches("[0-9a-f]{1,16}( [0-9a-f]{1,16})?")) {
             return Optional.empty();
         }
+        String[] numbers = (lines[0] + " 0").split(" ", 3);
         return Optional.of(
                 new TakeOverRequest(
-                        Long.parseUnsignedLong(lines[0], 16),
+                        Long.parseUnsignedLong(numbers[0], 16),
                         lines[1].isEmpty() ? List.of() : List.of(lines[1].split(" ")),
+                        Long.parseUnsignedLong(numbers[1], 16),
                         Optional.of(lines[2]).filter(id -> !id.isEmpty()),
                         Optional.of(lines[3]).filter(text -> !text.isEmpty())));
     }
@@ -143,11 +146,13 @@ public final class TakeOverFile implements AutoCloseable {
     }
 
     /// Stores a request, which is not valid yet.
-    public void write(List<String> lost, Optional<String> followed) throws IOException {
+    public void write(List<String> lost, long usersVersion, Optional<String> followed)
+            throws IOException {
         String text =
-                "%x\n%s\n%s\n"
+                "%x%s\n%s\n%s\n"
                         .formatted(
                                 directory.members().getRecovery(),
+                                usersVersion == 0 ? "" : " " + Long.toHexString(usersVersion),
                                 String.join(" ", lost),
                                 followed.orElse(""));
         channel.truncate(0);

@@ -71,7 +71,7 @@ class LostMachineIT {
 
         MemberList before = survivor.members();
         try (TakeOverFile file = TakeOverFile.lock(survivor)) {
-            file.write(LOST, Optional.empty());
+            file.write(LOST, 0, Optional.empty());
         }
         TakeOverRestart.prepare(survivor);
         assertThat(survivor.members()).as("the request of an ended command").isEqualTo(before);
@@ -97,7 +97,7 @@ class LostMachineIT {
 
     private static TakeOverRequest request(MachineDirectory directory) throws IOException {
         try (TakeOverFile file = TakeOverFile.lock(directory)) {
-            file.write(LOST, Optional.empty());
+            file.write(LOST, 0, Optional.empty());
             file.setValid(true);
             TakeOverRestart.prepare(directory);
             return file.read().orElseThrow();

@@ -173,8 +173,9 @@ class PeerCallsTest {
         MachineDirectory directory = founded("survivor");
         FileTime old = FileTime.from(Instant.now().minus(Duration.ofHours(25)));
         try (TakeOverFile waiting = TakeOverFile.lock(directory)) {
-            waiting.write(List.of("machine-2"), Optional.empty());
+            waiting.write(List.of("machine-2"), 300, Optional.empty());
             Optional<TakeOverRequest> stored = waiting.read();
+            assertThat(stored.map(TakeOverRequest::usersVersion)).contains(300L);
             Files.setLastModifiedTime(directory.file(TakeOverFile.NAME), old);
             waiting.touch();
             assertThat(TakeOverFile.isOutdated(directory, Instant.now())).isFalse();

@@ -6,12 +6,14 @@ import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.Heartbeats;
+import io.kvasir.archive.format.HistoryMarks;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.machine.takeover.ArchiveState;
 import io.kvasir.machine.takeover.UsersCopy;
+import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ClusterConfig;
@@ -55,8 +57,11 @@ final class SurvivorArchive {
     }
 
     /// The users that [#read] has found, as a copy to hand to the control plane.
-    ClusterConfig users() {
-        return ClusterConfig.newBuilder().setCluster(cluster).setUsers(archived.getUsers()).build();
+    ClusterConfig users(long version) {
+        return ClusterConfig.newBuilder()
+                .setCluster(cluster)
+                .setUsers(archived.getUsers().toBuilder().setVersion(version))
+                .build();
     }
 
     /// Uses a platform thread, because a file system can hang.
@@ -93,27 +98,47 @@ final class SurvivorArchive {
             ArchiveMarks.Listing listing = marks.list();
             // An unmounted directory, or a location that the cluster has left, proves nothing.
             if (listing.identity().isEmpty()
-                    || listing.hasMovedSince(held.getActive().getRevision())) {
+                    || hasLeft(marks, listing, held.getActive().getRevision())) {
                 return new ArchiveState.Unreadable(
                         opened.get("").store() + " is not the cluster's present archive");
             }
-            if (withUsers && store.isEncrypted()) {
-                readUsers(marks, listing);
-            }
-            return new ArchiveState.Read(heartbeats(listing), UsersCopy.of(archived.getUsers()));
+            List<UsersCopy> abandoned =
+                    withUsers && store.isEncrypted() ? readUsers(marks, listing) : List.of();
+            return new ArchiveState.Read(
+                    heartbeats(listing),
+                    UsersCopy.of(archived.getUsers()),
+                    abandoned,
+                    listing.successors().stream().map(id -> new ClusterId(id).toString()).toList(),
+                    HistoryMarks.existIn(listing));
         }
     }
 
-    private void readUsers(ArchiveMarks marks, ArchiveMarks.Listing listing) {
+    /// The setup may have changed after this machine's revision, and before the move.
+    private static boolean hasLeft(ArchiveMarks marks, ArchiveMarks.Listing listing, String own) {
+        try {
+            return listing.hasMoved()
+                    && (listing.hasMovedSince(own)
+                            || listing.hasMovedSince(marks.readSetup().getSetup().getRevision()));
+        } catch (CorruptArchiveException | InvalidArgumentException unreadable) {
+            return true;
+        }
+    }
+
+    /// Keeps the newest users, and returns the last of each abandoned history.
+    private List<UsersCopy> readUsers(ArchiveMarks marks, ArchiveMarks.Listing listing) {
         if (marks.missingKey(listing).isPresent()) {
             warnings.accept(
                     "this machine lacks the archive's newest key, and cannot read its users");
-            return;
+            return List.of();
         }
         try {
             ConfigCopies.newest(marks.archive(), cluster).ifPresent(copy -> archived = copy);
+            return ConfigCopies.abandoned(marks.archive(), cluster).stream()
+                    .map(copy -> UsersCopy.of(copy.getUsers()))
+                    .toList();
         } catch (CorruptArchiveException | InvalidArgumentException e) {
             warnings.accept("cannot read the archive's users: " + e.getMessage());
+            return List.of();
         }
     }
 

@@ -135,7 +135,8 @@ final class TakeOver implements AutoCloseable {
             case Step.Start _ ->
                     start(
                             "waiting for this machine to start; if nothing starts it, run `kvasir start` in another terminal");
-            case Step.Store store -> file.write(store.lost(), store.followed());
+            case Step.Store store ->
+                    file.write(store.lost(), steps.plan().requiredUsers(), store.followed());
             case Step.Restart _ ->
                     start(
                             "restarting this machine's servers; if it is stopped or runs an older release, start it again");
@@ -144,7 +145,7 @@ final class TakeOver implements AutoCloseable {
                 return perform(steps.next(inspected), inspected, survivors);
             }
             case Step.RecoverControlPlane(List<String> risks) -> recoverControlPlane(risks);
-            case Step.RestoreUsers _ -> restoreUsers(survivors);
+            case Step.RestoreUsers(long version) -> restoreUsers(survivors, version);
             case Step.Replace(List<PartitionRecovery> partitions) -> replace(partitions);
             case Step.Finish(List<String> removed) -> {
                 return remove(removed);
@@ -222,7 +223,7 @@ final class TakeOver implements AutoCloseable {
                             recovery().getMap().getNodesList().stream().map(Node::getId).toList());
                 }
             }
-            FetchConfigResponse config = calls.configVersions();
+            FetchConfigResponse config = calls.config();
             // The machines come first: a partition's replicas count only once their nodes are
             // alive.
             var machines = admin().machines().list().getMachinesList();
@@ -231,7 +232,8 @@ final class TakeOver implements AutoCloseable {
                     machines,
                     admin().describe().getPartitionsList(),
                     lost.getPartitionsList(),
-                    config.getConfig().getUsersVersionSeen(),
+                    config.getConfig().getUsers().getVersion(),
+                    config.getConfig().getUsers().getRestoredVersion(),
                     config.getRecoveredVersion());
         } catch (KvasirException e) {
             if (!HealthCommand.isTransient(e)) {
@@ -254,10 +256,10 @@ final class TakeOver implements AutoCloseable {
         screen.out().println("the control plane has " + Plural.of(done.getTables(), "table"));
     }
 
-    private void restoreUsers(Survivors survivors) {
+    private void restoreUsers(Survivors survivors, long version) {
         show("restoring the archive's users");
         try (MemberCalls calls = survivors.calls(directory)) {
-            calls.restoreConfig(archive.users());
+            calls.restoreConfig(archive.users(version));
         }
     }
 

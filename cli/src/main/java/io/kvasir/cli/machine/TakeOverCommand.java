@@ -5,7 +5,6 @@ import io.kvasir.cli.cluster.SurvivingMaps;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.machine.LeaderContact;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.MachineRecovery;
 import io.kvasir.machine.MemberCalls;
@@ -23,9 +22,7 @@ import io.kvasir.machine.takeover.UsersCopy;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.v1.MapUpdate;
-import io.kvasir.runtime.file.DirectoryLock;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +76,7 @@ public final class TakeOverCommand implements Callable<Integer> {
     @Option(
             names = "--ignore-archive",
             description =
-                    "Continue although the archive is unreadable, or names a machine that this one does not know.")
+                    "Continue although the archive is unreadable, or does not rule out that the cluster runs elsewhere.")
     private boolean ignoreArchive;
 
     @Option(
@@ -148,11 +145,7 @@ public final class TakeOverCommand implements Callable<Integer> {
         try (MemberCalls calls = survivors.calls(directory)) {
             quorums = calls.quorums(peers, unfinished.isEmpty() || isOutdated);
         }
-        Optional<Duration> withoutLeader =
-                LeaderContact.last(directory)
-                        .filter(_ -> DirectoryLock.isTaken(directory.path()))
-                        .map(last -> Duration.between(last, Instant.now()));
-        Evidence evidence = new Evidence(stored.users(), withoutLeader, stored.archive().read());
+        Evidence evidence = new Evidence(stored.users(), stored.archive().read());
         return TakeOverPlan.of(
                 new TakeOverPlan.Findings(peers, quorums, stored.map(), evidence),
                 unfinished,

@@ -7,11 +7,13 @@ import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.Heartbeats;
+import io.kvasir.archive.format.HistoryMarks;
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.machine.takeover.ArchiveState;
 import io.kvasir.machine.takeover.UsersCopy;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
@@ -74,7 +76,7 @@ class SurvivorArchiveTest {
         assertThat(state.heartbeats())
                 .containsExactly(new ArchiveState.Heartbeat("machine-4", Instant.ofEpochSecond(1)));
         assertThat(state.users().version()).isEqualTo(12);
-        assertThat(archive.users().getUsers().getText()).isEqualTo("{}");
+        assertThat(archive.users(12).getUsers().getText()).isEqualTo("{}");
     }
 
     @Test
@@ -99,5 +101,49 @@ class SurvivorArchiveTest {
         marks.markMoved("first");
 
         assertThat(archive.read()).isInstanceOf(ArchiveState.Unreadable.class);
+    }
+
+    @Test
+    void noticesAMoveAfterAChangeOfTheSetupThatItHasMissed() {
+        runCluster();
+        marks.markMoved("second");
+        assertThat(archive.read()).as("no setup").isInstanceOf(ArchiveState.Unreadable.class);
+
+        marks.writeSetup(setup("second").build());
+        assertThat(archive.read()).isInstanceOf(ArchiveState.Unreadable.class);
+
+        marks.writeSetup(setup("third").build());
+        assertThat(archive.read()).as("a copied mark").isInstanceOf(ArchiveState.Read.class);
+    }
+
+    @Test
+    void findsTheClusterThatWasRebuiltFromIt() {
+        runCluster();
+        ArchivedSetup.Builder rebuilt = setup("second");
+        rebuilt.getSetupBuilder().getRebuildBuilder().setSourceCluster(CLUSTER);
+        new ArchiveMarks(marks.archive(), 8).writeSetup(rebuilt.build());
+
+        assertThat(archive.read().successors()).containsExactly("0000000000000008");
+    }
+
+    @Test
+    void findsTheHistoriesWhichShowThatAllRoutersWriteHeartbeats() {
+        runCluster();
+        assertThat(((ArchiveState.Read) archive.read()).hasAllWriters()).isFalse();
+
+        new HistoryMarks(marks.archive(), CLUSTER).replaceWith(1, 5);
+        ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(CLUSTER);
+        config.getUsersBuilder().setVersion(9);
+        ConfigCopies.write(marks.archive(), 1, config.build());
+
+        ArchiveState.Read state = (ArchiveState.Read) archive.read();
+        assertThat(state.hasAllWriters()).isTrue();
+        assertThat(state.users().version()).isEqualTo(9);
+        assertThat(state.abandonedUsers()).map(UsersCopy::version).containsExactly(12L);
+        assertThat(archive.users(999).getUsers().getVersion()).isEqualTo(999);
+    }
+
+    private static ArchivedSetup.Builder setup(String revision) {
+        return ArchivedSetup.newBuilder().setSetup(BackupSetup.newBuilder().setRevision(revision));
     }
 }

@@ -12,7 +12,16 @@ public sealed interface ArchiveState {
     record Unreadable(String reason) implements ArchiveState {}
 
     /// @param users the newest copy, which only an encrypted archive has
-    record Read(List<Heartbeat> heartbeats, UsersCopy users) implements ArchiveState {}
+    /// @param abandonedUsers the last copy of each earlier history
+    /// @param successors the ids of the clusters that were rebuilt from this one
+    /// @param hasAllWriters whether all routers write heartbeats, which those of 0.6.0 do not
+    record Read(
+            List<Heartbeat> heartbeats,
+            UsersCopy users,
+            List<UsersCopy> abandonedUsers,
+            List<String> successors,
+            boolean hasAllWriters)
+            implements ArchiveState {}
 
     /// A sign that the router of a machine ran.
     record Heartbeat(String writer, Instant at) {}
@@ -23,5 +32,13 @@ public sealed interface ArchiveState {
 
     default UsersCopy users() {
         return UsersCopy.NONE;
+    }
+
+    default List<UsersCopy> abandonedUsers() {
+        return List.of();
+    }
+
+    default List<String> successors() {
+        return List.of();
     }
 }

@@ -8,7 +8,7 @@ public enum Consent {
     TABLE_RISKS("--force"),
     /// Keys that were removed while the survivor was off may become valid again.
     OLD_USERS("--accept-old-users"),
-    /// The archive is unreadable, or shows that the survivor has missed a join.
+    /// The archive is unreadable, or does not rule out that the cluster runs elsewhere.
     ARCHIVE_DOUBTS("--ignore-archive");
 
     private final String flag;

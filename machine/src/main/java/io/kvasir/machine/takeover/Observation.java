@@ -37,12 +37,14 @@ public record Observation(
             implements ControlPlane {}
 
     /// @param lostPartitions those that lack a quorum
+    /// @param restoredVersion that of the users before their first change after the recovery
     /// @param recoveredVersion it takes a copy of the users only below this version
     public record Serving(
             List<MachineStatus> machines,
             List<PartitionStatus> partitions,
             List<PartitionRecovery> lostPartitions,
             long usersVersion,
+            long restoredVersion,
             long recoveredVersion)
             implements ControlPlane {}
 

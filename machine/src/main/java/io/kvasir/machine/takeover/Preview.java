@@ -56,7 +56,7 @@ public final class Preview {
         }
         lines.add("  " + Plural.of(map.getTablesCount(), "table") + ", the users and settings");
         Evidence evidence = plan.findings().evidence();
-        if (plan.successor().isPresent() && evidence.archiveHasNewerUsers()) {
+        if (plan.successor().isPresent() && evidence.requiredUsers() > 0) {
             lines.add(
                     "    the users come from the archive, as they were changed at "
                             + evidence.archive().users().changedAt());

@@ -27,7 +27,9 @@ public sealed interface Step {
     record RecoverControlPlane(List<String> acceptedRisks) implements Step {}
 
     /// Hand the archive's copy of the users to the control plane.
-    record RestoreUsers() implements Step {}
+    ///
+    /// @param version replaces that of the copy
+    record RestoreUsers(long version) implements Step {}
 
     record Replace(List<PartitionRecovery> partitions) implements Step {}
 

@@ -7,6 +7,7 @@ import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.PartitionRecovery;
 import io.kvasir.proto.v1.Salvage;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -25,9 +26,12 @@ import java.util.TreeMap;
 ///
 /// @param lost the members whose keys are to be revoked
 /// @param successor the survivor that gets the new control plane; empty if the present one stays
-/// @param isResumed whether an earlier command has not finished
+/// @param earlier the request of the unfinished command that this one continues
 public record TakeOverPlan(
-        Findings findings, List<String> lost, Optional<Machine> successor, boolean isResumed) {
+        Findings findings,
+        List<String> lost,
+        Optional<Machine> successor,
+        Optional<TakeOverRequest> earlier) {
     static final String ALLOW_EMPTY =
             "No survivor has some of the keys. To continue without their items, add --allow-empty";
 
@@ -77,24 +81,22 @@ public record TakeOverPlan(
             Findings findings, Optional<TakeOverRequest> unfinished, List<String> alsoLost) {
         RollCall peers = findings.peers();
         // If a lost machine is back, the earlier command's assumptions no longer hold.
-        Optional<List<String>> earlier =
-                unfinished
-                        .map(TakeOverRequest::lost)
-                        .filter(all ->
-                                all.stream()
-                                        .filter(peers.ids()::contains)
-                                        .allMatch(peers.silent()::contains));
+        Optional<TakeOverRequest> earlier =
+                unfinished.filter(each ->
+                        each.lost().stream()
+                                .filter(peers.ids()::contains)
+                                .allMatch(peers.silent()::contains));
         if (peers.recovered().isPresent()) {
             Optional<Machine> followed =
                     peers.members().stream()
                             .filter(each -> each.getId().equals(peers.recovered().get()))
                             .findAny();
-            return new TakeOverPlan(findings, peers.revoked(), followed, earlier.isPresent());
+            return new TakeOverPlan(findings, peers.revoked(), followed, earlier);
         }
         List<String> lost =
                 peers.silent().stream()
                         .filter(id ->
-                                earlier.map(all -> all.contains(id)).orElse(true)
+                                earlier.map(each -> each.lost().contains(id)).orElse(true)
                                         || alsoLost.contains(id))
                         .toList();
         boolean rebuilds =
@@ -103,7 +105,7 @@ public record TakeOverPlan(
                 findings,
                 lost,
                 rebuilds ? Optional.of(successor(findings, lost)) : Optional.empty(),
-                earlier.isPresent());
+                earlier);
     }
 
     private static List<String> able(Findings findings, List<String> lost) {
@@ -126,6 +128,22 @@ public record TakeOverPlan(
 
     public RollCall peers() {
         return findings.peers();
+    }
+
+    boolean isResumed() {
+        return earlier.isPresent();
+    }
+
+    /// The version that the new control plane's users must reach. A repeated command keeps that of
+    /// the first, because the recovered cluster may have overwritten the archive's copy.
+    public long requiredUsers() {
+        return succeeds()
+                ? Math.max(earlierUsers(), findings.evidence().requiredUsers())
+                : earlierUsers();
+    }
+
+    private long earlierUsers() {
+        return earlier.map(TakeOverRequest::usersVersion).orElse(0L);
     }
 
     public List<String> survivors() {
@@ -204,7 +222,7 @@ public record TakeOverPlan(
     }
 
     public boolean isNeeded() {
-        return isResumed
+        return isResumed()
                 || successor.isPresent()
                 || fates().values().stream().anyMatch(fate -> fate != Fate.KEPT);
     }
@@ -235,13 +253,32 @@ public record TakeOverPlan(
         ArchiveState archive = findings.evidence().archive();
         // An interrupted command may not have restored the archive's users yet.
         if (archive instanceof ArchiveState.Unreadable(String reason)
-                && (needsWatch() || (isResumed && !follows()))) {
+                && (needsWatch() || (isResumed() && !follows()))) {
             return Optional.of(
                     "The archive would show newer users, or a cluster that still runs, but it cannot be read: %s. Repair that, or add --ignore-archive"
                             .formatted(reason));
         }
+        if (!needsWatch() || !(archive instanceof ArchiveState.Read read)) {
+            return Optional.empty();
+        }
+        // One flag overrides all of them, so the operator must see each.
+        List<String> doubts = new ArrayList<>();
+        if (!read.successors().isEmpty()) {
+            doubts.add(
+                    "`kvasir backup rebuild` has replaced this cluster with %s, so a take-over would create a second one, with old items and users. Erase this machine, and join it to that cluster. If that rebuild was given up, add --ignore-archive"
+                            .formatted(String.join(", ", read.successors())));
+        }
+        if (!read.hasAllWriters()) {
+            doubts.add(
+                    "The archive does not show that the upgrade from 0.6.0 was finalized, and machines of that release write no heartbeats. If you are sure that no other machine runs, add --ignore-archive");
+        }
+        unknownWriter(read).ifPresent(doubts::add);
+        return Optional.of(String.join(". ", doubts)).filter(_ -> !doubts.isEmpty());
+    }
+
+    private Optional<String> unknownWriter(ArchiveState archive) {
         return archive.heartbeats().stream()
-                .filter(each -> needsWatch() && !peers().known().contains(each.writer()))
+                .filter(each -> !peers().known().contains(each.writer()))
                 .max(Comparator.comparing(ArchiveState.Heartbeat::at))
                 .map(each ->
                         "%s wrote to the archive at %s, and this machine has missed its join. Take over on a machine that knows it. If all of those are off and gone for good, add --ignore-archive"

@@ -27,7 +27,7 @@ import java.util.Set;
 ///    control plane. The command on such a survivor skips the remaining steps, and waits for their
 ///    result.
 /// 3. The control plane is rebuilt from the nodes' reports and the stored maps. It gets the
-///    archive's users if those are newer than the survivors'.
+///    archive's users if those are newer than the survivors', or of a later history.
 /// 4. Each partition that lost its quorum is replaced by a new one, which is copied from its best
 ///    surviving replica.
 /// 5. If the control plane had survived, the lost machines are removed from it.
@@ -223,20 +223,35 @@ public record TakeOverSteps(TakeOverPlan plan, Set<Consent> consents) {
                         .toList());
     }
 
+    /// The control plane takes the highest version from before its recovery, and none once its
+    /// users have been changed.
     private Optional<Step> restoreUsers(Observation.Serving serving) {
         UsersCopy archived = archive().users();
-        if (archived.version() <= serving.usersVersion()) {
+        long recovered = serving.recoveredVersion();
+        if (archived.version() > serving.usersVersion() && archived.version() >= recovered) {
+            return stopForUsers(
+                    "the archive has newer users, of %s, which the control plane does not take. Add --accept-old-users, and then restore them with `kvasir cluster restore-config`"
+                            .formatted(archived.changedAt()));
+        }
+        long offered = archived.version() < recovered ? archived.version() : 0;
+        long required = Math.max(offered, Math.min(plan.requiredUsers(), recovered - 1));
+        boolean isChanged = serving.usersVersion() >= recovered;
+        if ((isChanged ? serving.restoredVersion() : serving.usersVersion()) >= required) {
             return Optional.empty();
         }
-        if (archived.version() < serving.recoveredVersion()) {
-            return Optional.of(new Step.RestoreUsers());
-        }
+        boolean hasCopy =
+                offered == required
+                        || (offered > 0 && plan.findings().evidence().overridesAbandonedUsers());
+        return !isChanged && hasCopy
+                ? Optional.of(new Step.RestoreUsers(required))
+                : stopForUsers(
+                        "the users or their archive were changed before the archive's newer users were restored, so removed keys may be valid again. Remove those that `kvasir user list` shows, and add --accept-old-users");
+    }
+
+    private Optional<Step> stopForUsers(String reason) {
         return consents.contains(Consent.OLD_USERS)
                 ? Optional.empty()
-                : Optional.of(
-                        new Step.Stop(
-                                "the archive has newer users, of %s, which the control plane does not take. Add --accept-old-users, and then restore them with `kvasir cluster restore-config`"
-                                        .formatted(archived.changedAt())));
+                : Optional.of(new Step.Stop(reason));
     }
 
     private Optional<Step> replacePartitions(List<PartitionRecovery> found) {

@@ -12,4 +12,9 @@ public record UsersCopy(long version, Instant changedAt) {
     public static UsersCopy of(ConfigDocument users) {
         return new UsersCopy(users.getVersion(), Instant.ofEpochMilli(users.getChangedAtMs()));
     }
+
+    /// Whether the other copy may be this one, or an earlier one of its history.
+    boolean covers(UsersCopy other) {
+        return version >= other.version && !changedAt.isBefore(other.changedAt);
+    }
 }

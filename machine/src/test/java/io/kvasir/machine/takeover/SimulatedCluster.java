@@ -230,6 +230,7 @@ final class SimulatedCluster {
                                     new TakeOverRequest(
                                             request.recovery(),
                                             request.lost(),
+                                            request.usersVersion(),
                                             request.followed(),
                                             failure));
                 });
@@ -318,10 +319,7 @@ final class SimulatedCluster {
                 peers,
                 new Quorums(hasLeader(self), reported, reverted, lost),
                 map.build(),
-                new Evidence(
-                        new UsersCopy(self.usersVersion, Instant.EPOCH),
-                        Optional.empty(),
-                        archive()));
+                new Evidence(new UsersCopy(self.usersVersion, Instant.EPOCH), archive()));
     }
 
     ArchiveState archive() {
@@ -329,7 +327,8 @@ final class SimulatedCluster {
         heartbeats.forEach(
                 (id, at) -> all.add(new ArchiveState.Heartbeat(id, Instant.ofEpochSecond(at))));
         return hasArchive
-                ? new ArchiveState.Read(all, new UsersCopy(newestUsers, Instant.EPOCH))
+                ? new ArchiveState.Read(
+                        all, new UsersCopy(newestUsers, Instant.EPOCH), List.of(), List.of(), true)
                 : new ArchiveState.None();
     }
 
@@ -358,6 +357,7 @@ final class SimulatedCluster {
                 machines,
                 groups.stream().map(this::status).toList(),
                 lostPartitions(),
+                users,
                 users,
                 recovery * RECOVERED_VERSION);
     }

@@ -14,6 +14,7 @@ import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.v1.MachineStatus.State;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.PartitionRecovery;
+import io.kvasir.proto.v1.PartitionStatus;
 import io.kvasir.proto.v1.Salvage;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,7 @@ class TakeOverPlanTest {
     private Map<String, List<String>> groups = Map.of();
     private List<PartitionRecovery> reported = List.of();
     private List<String> reverted = List.of();
-    private Optional<Duration> withoutLeader = Optional.of(Duration.ofMinutes(1));
+    private UsersCopy own = OWN_USERS;
     private ArchiveState archive = new ArchiveState.None();
 
     @Test
@@ -260,18 +261,13 @@ class TakeOverPlanTest {
     }
 
     @Test
-    void usersNeedAFlagUnlessTheArchiveOrARecentLeaderVouchesForThem() {
+    void usersNeedAFlagUnlessTheArchiveVouchesForThem() {
         respond(BEFORE, 1, 4, 5);
-        assertThat(planOn(4).objections()).isEmpty();
-
-        withoutLeader = Optional.of(Duration.ofHours(1));
-        assertThat(planOn(4).objections()).containsOnlyKeys(Consent.OLD_USERS);
-        withoutLeader = Optional.empty();
         assertThat(planOn(4).objections().get(Consent.OLD_USERS)).contains("2026-03-01T00:00:00Z");
 
-        archive = new ArchiveState.Read(List.of(), new UsersCopy(9, Instant.EPOCH));
+        archive = holding(users(9, -1));
         assertThat(planOn(4).objections()).containsOnlyKeys(Consent.OLD_USERS);
-        archive = new ArchiveState.Read(List.of(), new UsersCopy(11, Instant.EPOCH));
+        archive = holding(users(11, 1));
         assertThat(planOn(4).objections()).isEmpty();
         assertThat(text(planOn(4))).contains("the users come from the archive");
     }
@@ -288,9 +284,119 @@ class TakeOverPlanTest {
         assertThat(planOn(4).objections()).isEmpty();
     }
 
+    @Test
+    void aRebuiltClusterNeedsAFlagAndItsOldArchiveVouchesForNothing() {
+        respond(BEFORE, 1, 4, 5);
+        archive = new ArchiveState.Read(List.of(), OWN_USERS, List.of(), List.of("0abc"), true);
+
+        assertThat(planOn(4).objections()).containsKey(Consent.OLD_USERS);
+        assertThat(planOn(4).objections().get(Consent.ARCHIVE_DOUBTS)).contains("0abc");
+    }
+
+    @Test
+    void needsAFlagWhileRoutersMayRunWithoutHeartbeats() {
+        respond(BEFORE, 1, 4, 5);
+        archive = new ArchiveState.Read(List.of(), OWN_USERS, List.of(), List.of(), false);
+
+        assertThat(planOn(4).objections()).containsOnlyKeys(Consent.ARCHIVE_DOUBTS);
+    }
+
+    @Test
+    void stopsIfTheUsersWereChangedBeforeTheArchivesWereRestored() {
+        respond(BEFORE, 1, 4, 5);
+        archive = holding(users(11, 1));
+        assertThat(planOn(4).requiredUsers()).isEqualTo(11);
+        restartFor(planOn(4));
+        assertThat(next(10, 0)).isEqualTo(new Step.RestoreUsers(11));
+        assertThat(next(1001, 11)).isInstanceOf(Step.Finish.class);
+        assertThat(next(1001, 10)).isInstanceOf(Step.Stop.class);
+
+        // The changed users have reached this machine and the archive.
+        own = users(1001, 2);
+        archive = holding(own);
+        restartFor(planOn(4));
+
+        assertThat(next(1001, 10)).isInstanceOf(Step.Stop.class);
+        assertThat(next(1001, 10, Consent.OLD_USERS)).isInstanceOf(Step.Finish.class);
+    }
+
+    @Test
+    void theArchivesUsersReplaceThoseOfAnAbandonedHistoryWhateverTheirVersion() {
+        respond(BEFORE, 1, 4, 5);
+        archive = holding(users(8, 1), OWN_USERS);
+        assertThat(planOn(4).objections()).isEmpty();
+        restartFor(planOn(4));
+
+        assertThat(next(10, 0)).isEqualTo(new Step.RestoreUsers(999));
+        assertThat(next(999, 0)).isInstanceOf(Step.Finish.class);
+
+        // The abandoned users have reached the present history before the command was repeated.
+        archive = holding(OWN_USERS, OWN_USERS);
+        assertThat(next(10, 0)).isInstanceOf(Step.Stop.class);
+    }
+
+    @Test
+    void keepsOwnUsersThatAreLaterThanEveryHistoryOfTheArchive() {
+        respond(BEFORE, 1, 4, 5);
+        archive = holding(users(8, -1), users(12, -2));
+
+        assertThat(planOn(4).requiredUsers()).isZero();
+        assertThat(planOn(4).objections()).containsOnlyKeys(Consent.OLD_USERS);
+    }
+
+    /// Leaves the state after the plan's restart, in which machine-4 has the new control plane.
+    private void restartFor(TakeOverPlan plan) {
+        unfinished =
+                Optional.of(
+                        new TakeOverRequest(
+                                0,
+                                plan.lost(),
+                                plan.requiredUsers(),
+                                Optional.empty(),
+                                Optional.empty()));
+        stored = list(1, Set.of(4), Set.of(1, 4, 5));
+        respond(stored, 1, 5);
+    }
+
+    /// The step on machine-4, whose control plane was recovered at version 1000.
+    private Step next(long usersVersion, long restoredVersion, Consent... consents) {
+        TakeOverPlan plan = planOn(4);
+        PartitionStatus.Builder led = PartitionStatus.newBuilder();
+        led.getPartitionBuilder().addReplicas("machine-4.00000001");
+        var serving =
+                new Observation.Serving(
+                        List.of(),
+                        List.of(led.build()),
+                        List.of(),
+                        usersVersion,
+                        restoredVersion,
+                        1000);
+        return new TakeOverSteps(plan, Set.of(consents))
+                .next(
+                        new Observation(
+                                plan.peers(),
+                                true,
+                                Duration.ZERO,
+                                unfinished,
+                                archive,
+                                Optional.of(serving)));
+    }
+
+    private static UsersCopy users(long version, int daysAfterOwn) {
+        return new UsersCopy(version, OWN_USERS.changedAt().plus(Duration.ofDays(daysAfterOwn)));
+    }
+
+    private static ArchiveState holding(UsersCopy users, UsersCopy... abandoned) {
+        return new ArchiveState.Read(List.of(), users, List.of(abandoned), List.of(), true);
+    }
+
     private static ArchiveState writtenBy(String writer) {
         return new ArchiveState.Read(
-                List.of(new ArchiveState.Heartbeat(writer, Instant.EPOCH)), OWN_USERS);
+                List.of(new ArchiveState.Heartbeat(writer, Instant.EPOCH)),
+                OWN_USERS,
+                List.of(),
+                List.of(),
+                true);
     }
 
     private static PartitionRecovery lostQuorum(String survivor, String... lost) {
@@ -307,7 +413,8 @@ class TakeOverPlanTest {
 
     private void interrupted(int... lost) {
         unfinished =
-                Optional.of(new TakeOverRequest(0, ids(lost), Optional.empty(), Optional.empty()));
+                Optional.of(
+                        new TakeOverRequest(0, ids(lost), 0, Optional.empty(), Optional.empty()));
     }
 
     private TakeOverPlan planOn(int machine, int... alsoLost) {
@@ -325,7 +432,7 @@ class TakeOverPlanTest {
                         peers,
                         new Quorums(hasLeader, groups, reverted, reported),
                         map.build(),
-                        new Evidence(OWN_USERS, withoutLeader, archive)),
+                        new Evidence(own, archive)),
                 unfinished,
                 isOutdated,
                 ids(alsoLost));

@@ -153,6 +153,7 @@ class TakeOverSimulationTest {
                                     new TakeOverRequest(
                                             host.list.getRecovery(),
                                             lost,
+                                            steps.plan().requiredUsers(),
                                             followed,
                                             Optional.empty()));
                     hasStored = true;

@@ -64,6 +64,11 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
             return names.contains(MOVED + revision);
         }
 
+        /// Whether the cluster has left this location, or the one from which it was copied.
+        public boolean hasMoved() {
+            return after(MOVED).findAny().isPresent();
+        }
+
         private Stream<String> after(String prefix) {
             return names.stream()
                     .filter(name -> name.startsWith(prefix))

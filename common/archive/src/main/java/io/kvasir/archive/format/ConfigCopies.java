@@ -69,6 +69,20 @@ public final class ConfigCopies {
         return names(archive, cluster).histories().stream().findFirst();
     }
 
+    /// Returns the last copy of each history before that of [#newest].
+    public static List<ClusterConfig> abandoned(BackupStore archive, long cluster) {
+        CopyNames names = names(archive, cluster);
+        return names.histories().stream()
+                .skip(1)
+                .flatMap(history ->
+                        names
+                                .newest(
+                                        history,
+                                        name -> archive.getAuthentic(name, ClusterConfig.parser()))
+                                .stream())
+                .toList();
+    }
+
     public static void deleteAbandoned(BackupStore archive, long cluster, long history) {
         names(archive, cluster).deleteBefore(history);
     }

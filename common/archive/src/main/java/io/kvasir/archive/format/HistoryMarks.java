@@ -37,6 +37,11 @@ public final class HistoryMarks {
                         .toList();
     }
 
+    /// Whether the listing has a marker, which only a cluster of level 12 or later writes.
+    public static boolean existIn(ArchiveMarks.Listing listing) {
+        return listing.names().stream().anyMatch(NAME.asMatchPredicate());
+    }
+
     /// The number of the newest history.
     public long history() {
         return marks.isEmpty() ? 0 : marks.getLast().history;
