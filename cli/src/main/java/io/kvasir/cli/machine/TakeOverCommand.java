@@ -175,11 +175,10 @@ public final class TakeOverCommand implements Callable<Integer> {
         objections.values().forEach(screen.out()::println);
         screen.out()
                 .printf(
-"""
-nothing was changed. Starting a lost machine that still has its disk loses less.
-If they are gone for good, make sure that they are off, and run%s:
-  kvasir machine take-over --apply%s%s
-""",
+                        "nothing was changed. %s%s:%n  kvasir machine take-over --apply%s%s%n",
+                        plan.losesMachines()
+                                ? "Starting a lost machine that still has its disk loses less.\nIf they are gone for good, make sure that they are off, and run"
+                                : "No machine is lost, but too few have current data for a quorum.\nTo continue from the newest data that they have, run",
                         plan.successor().isPresent() && plan.survivors().size() > 1
                                 ? " on every survivor"
                                 : "",
@@ -213,7 +212,11 @@ If they are gone for good, make sure that they are off, and run%s:
             screen.err().println("nothing was changed. " + String.join(". ", objections.values()));
             return 1;
         }
-        if (!confirmation.isGiven(screen, "Are the lost machines off, and gone for good?")) {
+        String question =
+                plan.losesMachines()
+                        ? "Are the lost machines off, and gone for good?"
+                        : "Continue from the newest data that the machines have?";
+        if (!confirmation.isGiven(screen, question)) {
             return 1;
         }
         TakeOverSteps steps = new TakeOverSteps(plan, consents());
@@ -221,14 +224,26 @@ If they are gone for good, make sure that they are off, and run%s:
                 new TakeOver(screen, stored.directory(), file, stored.archive(), steps)) {
             takeOver.run(Deadline.after(seconds, TimeUnit.SECONDS));
         }
-        screen.out()
-                .print(
-"""
-the cluster serves again, but lacks copies until new machines have joined
-next: kvasir machine token
-If the machines share a join secret, it is revoked: see `kvasir machine accept-secret --help`
-Then update the clients, check the tables and rotate secrets: docs/DISASTER-RECOVERY.md#machines-of-kvasir-start
-""");
+        printNextSteps(plan);
         return 0;
+    }
+
+    private void printNextSteps(TakeOverPlan plan) {
+        screen.out()
+                .println(
+                        plan.losesMachines()
+                                ? "the cluster serves again, but lacks copies until new machines have joined\nnext: kvasir machine token"
+                                : "the cluster serves again, and now copies its data to the other machines\nnext: kvasir cluster health --wait 3600");
+        if (plan.revokesJoins()) {
+            screen.out()
+                    .println(
+                            "If the machines share a join secret, it is revoked: see `kvasir machine accept-secret --help`");
+        }
+        screen.out()
+                .printf(
+                        "Then %s: docs/DISASTER-RECOVERY.md#machines-of-kvasir-start%n",
+                        plan.losesMachines()
+                                ? "update the clients, check the tables and rotate secrets"
+                                : "check the tables");
     }
 }

@@ -74,7 +74,9 @@ public final class Preview {
         if (!plan.lost().isEmpty()) {
             lines.add("  machines, whose keys are revoked: " + named(plan.lost()));
         }
-        lines.add("  all join tokens, and any join secret");
+        if (plan.revokesJoins()) {
+            lines.add("  all join tokens, and any join secret");
+        }
         if (plan.hasDoubtfulUsers()) {
             lines.add(
                     "  any change of the users after "

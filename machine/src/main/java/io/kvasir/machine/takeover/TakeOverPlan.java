@@ -146,6 +146,17 @@ public record TakeOverPlan(
         return earlier.map(TakeOverRequest::usersVersion).orElse(0L);
     }
 
+    /// False if only disks were reverted, or copies are unfinished. An interrupted command may have
+    /// removed its lost machines already.
+    public boolean losesMachines() {
+        return !lost.isEmpty() || (isResumed() && peers().known().size() > peers().ids().size());
+    }
+
+    /// A new control plane revokes the join tokens and the join secret, and so does a removal.
+    public boolean revokesJoins() {
+        return losesMachines() || successor.isPresent() || isResumed();
+    }
+
     public List<String> survivors() {
         return peers().ids().stream().filter(id -> !lost.contains(id)).toList();
     }

@@ -134,6 +134,7 @@ class TakeOverPlanTest {
         assertThat(plan.isNeeded()).isTrue();
         assertThat(plan.successor()).isEmpty();
         assertThat(plan.lost()).isEmpty();
+        assertThat(plan.losesMachines()).isTrue();
         assertThat(plan.awaited()).isEqualTo(ids(5));
     }
 
@@ -209,6 +210,7 @@ class TakeOverPlanTest {
         reported = List.of(lostQuorum("machine-3", "machine-8", "machine-9"));
 
         assertThat(planOn(3).lost()).isEmpty();
+        assertThat(text(planOn(3))).doesNotContain("join secret");
         assertThat(planOn(3).isNeeded()).isTrue();
     }
 
@@ -254,7 +256,7 @@ class TakeOverPlanTest {
         reverted = ids(2, 3);
 
         TakeOverPlan plan = planOn(1);
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.losesMachines()).isFalse();
         assertThat(plan.successor().map(Machine::getId)).contains("machine-4");
         assertThat(plan.fates().values()).containsExactly(Fate.REPLACED, Fate.KEPT);
         assertThat(text(plan)).contains("with reverted disks: machine-2").doesNotContain("revoked");
