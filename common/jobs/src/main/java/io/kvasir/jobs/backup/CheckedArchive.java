@@ -196,8 +196,10 @@ final class CheckedArchive {
     void write(ArchiveMarks.Listing listing, Writer writer) {
         Heartbeats.Beat beat = writer.beat();
         boolean isDue = Heartbeats.isDue(listing, beat);
-        // A router that has missed a rotation would lock the new recovery file out.
-        if (setup.isPresent() && !marks().encryptsWithOldKey(listing)) {
+        // A router that has missed a rotation would lock the new recovery file out. One that has
+        // missed a move would replace the revision by which readers notice it.
+        boolean mayHaveMissedMove = !beat.hasLeader() && listing.hasMoved();
+        if (setup.isPresent() && !mayHaveMissedMove && !marks().encryptsWithOldKey(listing)) {
             Optional<List<String>> names = writer.sharedNames();
             boolean rewrites =
                     storedNames.isEmpty() || !listing.hasSetup() || !writer.reliesOnHeartbeats();

@@ -198,6 +198,20 @@ class CheckedArchiveTest {
     }
 
     @Test
+    void aRouterThatMissedAMoveDoesNotHideIt() {
+        router(NEW);
+        router(Optional.of(BackupSetup.newBuilder().setRevision("last").build()), NEW);
+        ArchiveMarks marks = new ArchiveMarks(store(NEW), CLUSTER);
+        marks.markMoved("last");
+        BackupSetup old = BackupSetup.newBuilder().setRevision("old").build();
+
+        new CheckedArchive("main", store(NEW), Optional.of(old), true, () -> CLUSTER)
+                .poll(new Writer(new Beat("router", 2, false), Optional.empty(), true));
+
+        assertThat(marks.readSetup().getSetup().getRevision()).isEqualTo("last");
+    }
+
+    @Test
     void reportsAGapWhileItIsOpenAndForADayButNotOneWithoutRecovery() {
         Recovery recovery = new Recovery(7, "main", Instant.ofEpochMilli(5));
         RecoveryJobState.Builder state = RecoveryJobState.newBuilder();
