@@ -1,6 +1,7 @@
 package io.kvasir.node.replica;
 
 import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.partition.bulk.LogTrims;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 ///   each table, never once for each replica.
 /// - Copies overstate the space that discarding would free, and so raise the default limit. On a
 ///   full disk, the mixed logs are held to the limit without them. Other logs never pay for copies.
+///   If that shortens no log, the mixed ones all shrink in proportion to the excess.
 public final class ChangeLogQuota {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLogQuota.class);
 
@@ -155,22 +157,50 @@ public final class ChangeLogQuota {
         long copies = logs.stream().mapToLong(log -> log.bytes() + log.mixedBytes()).sum() - bytes;
         long allowed = allowed(sizes, stored);
         long allowedIfMixed = isFull ? allowed(sizes, stored - copies) : allowed;
+        boolean hasShortened = false;
         for (Counted each : counted) {
             long most = each.log.mixedBytes() > 0 ? allowedIfMixed : allowed;
             if (each.bytes() > most) {
                 shorten(each, most);
+                hasShortened = true;
+            }
+        }
+        if (isFull && !hasShortened) {
+            shortenMixed(logs, bytesMax.applyAsLong(stored - copies));
+        }
+    }
+
+    /// Frees a full disk whose mixed logs are, or are counted as, smaller than their fair share,
+    /// while their copies keep the other logs within the limit.
+    private void shortenMixed(List<Log> logs, long limit) {
+        for (Log log : logs) {
+            if (bytes > limit && log.mixedBytes() > 0) {
+                Counted whole = new Counted(log, 1);
+                shorten(whole, (long) (TRIMMED_TO * limit / bytes * whole.bytes()));
             }
         }
     }
 
-    /// The share of a table's mixed records that cannot be copies of each other, or of its other
-    /// logs on this node.
+    /// The share of a table's mixed records that cannot be copies of each other, or of a clean
+    /// sibling on this node. A sibling borders a mixed log that has no mixed neighbour.
     private static double mixedShare(List<Log> ofTable) {
-        LongSummaryStatistics mixed =
-                ofTable.stream().mapToLong(Log::mixedBytes).summaryStatistics();
+        List<Log> mixed = ofTable.stream().filter(log -> log.mixedBytes() > 0).toList();
+        List<Log> unpaired = mixed.stream().filter(log -> !borders(log, mixed)).toList();
         long clean =
-                ofTable.stream().filter(log -> log.mixedBytes() == 0).mapToLong(Log::bytes).sum();
-        return (double) Math.max(0, mixed.getMax() - clean) / mixed.getSum();
+                ofTable.stream()
+                        .filter(log -> log.mixedBytes() == 0 && borders(log, unpaired))
+                        .mapToLong(Log::bytes)
+                        .sum();
+        LongSummaryStatistics sizes = mixed.stream().mapToLong(Log::mixedBytes).summaryStatistics();
+        return (double) Math.max(0, sizes.getMax() - clean) / sizes.getSum();
+    }
+
+    private static boolean borders(Log log, List<Log> others) {
+        KeyRange own = log.replica().state().range();
+        return others.stream()
+                .map(other -> other.replica().state().range())
+                .anyMatch(other ->
+                        own.start().equals(other.end()) || other.start().equals(own.end()));
     }
 
     /// The size to which each log must shrink, if all change records take `storedBytes`.

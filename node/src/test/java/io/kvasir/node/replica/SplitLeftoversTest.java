@@ -199,7 +199,7 @@ class SplitLeftoversTest {
     }
 
     private Replica finish(SplitManifest split) {
-        PartitionStore store = stores.copy(PARENT, CHILD);
+        PartitionStore store = stores.copy(PARENT, split.child());
         store.write(Splits.seed(machine.state(), split));
         machine.endSplit(split);
         machine.flush().join();
@@ -394,6 +394,50 @@ class SplitLeftoversTest {
         byDefault.sweep();
 
         assertThat(trimmed).containsOnly(SHARED);
+    }
+
+    @Test
+    void cleanPartitionDoesNotHideTheChangesOfItsSplitNeighbour() {
+        splitBesideCleanPartition();
+        isDiskFull = true;
+
+        quota.sweep();
+
+        assertThat(quota.bytes()).isBetween(LOG_BYTES * 34 / 10, LOG_BYTES * 36 / 10);
+        assertThat(quota.trims()).isPositive();
+    }
+
+    @Test
+    void fullDiskShortensMixedLogsThatAreSmallerThanTheOthers() {
+        splitBesideCleanPartition();
+        List<PartitionId> trimmed = new ArrayList<>();
+        // The logs take 3.5, and exceed this limit only if the copy of 1 does not raise it.
+        ChangeLogQuota byDefault =
+                new ChangeLogQuota(
+                        replicas,
+                        stored ->
+                                ChangeLogQuota.defaultLimit(10 * LOG_BYTES, LOG_BYTES / 3, stored),
+                        () -> true,
+                        (_, partition, _, _) -> trimmed.add(partition));
+
+        byDefault.sweep();
+
+        assertThat(trimmed).containsExactlyInAnyOrder(PARENT, NEIGHBOUR);
+    }
+
+    /// Leaves the shared table with two mixed logs, and a clean one after them.
+    private void splitBesideCleanPartition() {
+        Replica child = finish(logSplit());
+        clean(parent, reclaimer);
+        clean(child, reclaimer);
+        for (int i = 0; i < RECORDS / 2; i++) {
+            write(SHARED, "10");
+        }
+        PartitionState state = machine.state();
+        Bytes at = Bytes.ofHex("7fffffff40");
+        apply(Splits.split(state, state.epoch(), at, NEIGHBOUR, MemoryReplica.PEERS));
+        machine.flush().join();
+        finish(machine.state().splits().get(NEIGHBOUR));
     }
 
     @Test
