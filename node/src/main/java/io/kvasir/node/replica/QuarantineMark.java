@@ -6,6 +6,9 @@ import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.StoreReader;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.Tier;
 
 /// The local record that keeps a replica quarantined across restarts, once a scrub has outvoted it.
 /// Its checksums may all be valid, so no read would notice that its items are wrong.
@@ -22,5 +25,11 @@ final class QuarantineMark {
                 Bytes.ofOwned(new byte[Checksum.BYTES])
                         .concat(Bytes.utf8(partition.value() + " " + replica));
         return new Mutation.Put(KEY, Checksum.seal(KEY, value.array()));
+    }
+
+    /// Whether the store has this replica's mark. Reads from disk.
+    static boolean isIn(StoreReader store, PartitionId partition, ReplicaId replica) {
+        return store.get(KEY, Tier.DISK) instanceof Lookup.Found(Bytes value)
+                && value.equals(of(partition, replica).value());
     }
 }

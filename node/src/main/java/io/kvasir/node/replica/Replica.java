@@ -231,11 +231,14 @@ public final class Replica implements LedPartition {
         quarantine(new CorruptionException(OUTVOTED));
     }
 
-    /// Restores the quarantine that an earlier process has stored. Reads from disk.
+    /// Restores the quarantine that an earlier process or a split has stored. Reads from disk.
     void restoreQuarantine() {
-        Mutation.Put mark = QuarantineMark.of(partition(), self);
-        if (mark.value().equals(get(mark.key()))) {
-            quarantine(new CorruptionException(OUTVOTED));
+        try {
+            if (QuarantineMark.isIn(store(), partition(), self)) {
+                quarantine(new CorruptionException(OUTVOTED));
+            }
+        } catch (CorruptionException e) {
+            quarantine(e);
         }
     }
 

@@ -101,7 +101,6 @@ public final class Replicas {
         for (Replica replica : List.copyOf(running.values())) {
             splitWork.finish(replica);
         }
-        sweeps.sweep(_ -> true, Replica::restoreQuarantine);
         quarantineDamaged();
     }
 
@@ -245,6 +244,7 @@ public final class Replicas {
                         storage.faults(),
                         leaderReadIndex,
                         proposers::create);
+        replica.restoreQuarantine();
         sweeps.watch(machine);
         running.put(machine.partition(), replica);
         stopped.remove(machine.partition());

@@ -108,6 +108,13 @@ final class SplitWork {
         if (Safeguard.CHILD_SEED.isOff()) {
             store.write(Splits.removal(found.range()));
         }
+        // The child of an outvoted replica may have the wrong items. Its mark precedes its state,
+        // so
+        // no crash leaves it seeded and unmarked.
+        boolean isOutvoted = QuarantineMark.isIn(store, parent.partition(), storage.self());
+        if (isOutvoted) {
+            store.write(List.of(QuarantineMark.of(split.child(), storage.self())));
+        }
         store.write(Splits.seed(copied, found));
         store.flush().join();
         // The child's store shares all of the parent's files. Drop those outside its range now, or
@@ -115,7 +122,7 @@ final class SplitWork {
         KeyRanges.beyond(found.range()).forEach(each -> store.reclaim(Splits.items(each)));
         StrayEntries.ofForeignTables(found.range()).forEach(store::reclaim);
         steps.reached(Step.SEEDED, parent.partition());
-        found(parent, store, found.peers());
+        found(store, found.peers(), parent.leadership().ready() && !isOutvoted);
         LOG.info(
                 "{} is split off {} at {}, in {} ms",
                 split.child(),
@@ -125,10 +132,10 @@ final class SplitWork {
         return true;
     }
 
-    private void found(Replica parent, PartitionStore store, List<Member> peers) {
+    private void found(PartitionStore store, List<Member> peers, boolean leads) {
         ReplicatedLog log = storage.createFrom(store, peers, runner);
         // The parent's leader also leads the child, which avoids an election timeout.
-        if (parent.leadership().ready()) {
+        if (leads) {
             log.campaign();
         }
     }
