@@ -13,10 +13,11 @@ import io.kvasir.node.store.StoreReader.Tier;
 /// The local record that keeps a replica quarantined across restarts, once a scrub has outvoted it.
 /// Its checksums may all be valid, so no read would notice that its items are wrong.
 ///
-/// The record names the replica. A salvage, a split or an earlier release's snapshot can copy it to
-/// another store, where it means nothing.
+/// The record names the replica. A salvage or a split can copy it to another partition's store,
+/// where it means nothing. Snapshots are installed without it, because a replica that is rebuilt on
+/// the same disk has the same name.
 final class QuarantineMark {
-    private static final Bytes KEY = PartitionState.meta("quarantined");
+    static final Bytes KEY = PartitionState.meta("quarantined");
 
     private QuarantineMark() {}
 

@@ -121,7 +121,9 @@ final class ReplicaImport implements SnapshotSource.ChunkReader {
             partition = descriptor.partition();
         }
         lastKey = key;
-        snapshot.put(key, PartitionState.copied(key, value));
+        if (!key.equals(QuarantineMark.KEY)) {
+            snapshot.put(key, PartitionState.copied(key, value));
+        }
         received++;
         count(key.length() + value.length());
     }

@@ -198,6 +198,25 @@ class PartitionStateMachineTest {
         }
     }
 
+    /// Otherwise the mark would quarantine each sound replica that is rebuilt on the same disk.
+    @Test
+    void installsNoQuarantineMark(@TempDir Path other) throws IOException {
+        try (RocksNodeStore stores = open();
+                RocksNodeStore sources = open(other)) {
+            PartitionStateMachine source = create(sources, PARTITION, NO_COPIES);
+            Mutation.Put mark = QuarantineMark.of(PARTITION, PEERS.getFirst().replica());
+            source.store().write(List.of(mark));
+            source.skip(new LogPosition(2, 2));
+            PartitionStateMachine machine =
+                    create(stores, PARTITION, exportOf(new AtomicReference<>(source)));
+
+            machine.install(PEERS.getFirst(), LogPosition.NONE, (_, _) -> {});
+
+            assertThat(machine.store().get(mark.key(), Tier.DISK))
+                    .isNotInstanceOf(Lookup.Found.class);
+        }
+    }
+
     private static SnapshotSource exportOf(AtomicReference<PartitionStateMachine> source) {
         return (_, _, atLeast, incoming) -> {
             List<ReplicaChunk> chunks = new ArrayList<>();
