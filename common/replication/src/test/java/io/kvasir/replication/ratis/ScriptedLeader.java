@@ -7,6 +7,7 @@ import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -30,10 +31,11 @@ import org.apache.ratis.util.ProtoUtils;
 
 /// A leader whose messages a test writes itself, and sends to a real replica over the network.
 record ScriptedLeader(GroupId group, Member self, long term) {
+    /// Equal for equal indexes, as a real leader's repeated entries are.
     LogEntryProto write(long index) {
         var body =
                 StateMachineLogEntryProto.newBuilder()
-                        .setClientId(ClientId.randomId().toByteString())
+                        .setClientId(ClientId.valueOf(new UUID(term, term)).toByteString())
                         .setLogData(ByteString.copyFromUtf8("w" + index));
         return LogEntryProto.newBuilder()
                 .setTerm(term)
