@@ -1,7 +1,6 @@
 package io.kvasir.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,22 +19,13 @@ import io.kvasir.model.key.KeyType;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One session in a real browser, on a cluster with users. `-Dkvasir.console.screenshots=DIRECTORY`
 /// saves screenshots.
-class ConsoleBrowserIT {
-    private static final Duration WAIT = Duration.ofSeconds(90);
-
-    /// WCAG AA for text of ordinary size.
-    private static final double CONTRAST_MIN = 4.5;
-
+class ConsoleBrowserIT extends ConsoleDriver {
     private static final String HOSTILE = "'\"><img src=x onerror=window.attacked=1>";
     private static final String SECRET = "0123456789abcdef";
     private static final String USERS =
@@ -55,7 +45,6 @@ class ConsoleBrowserIT {
                     .with("total", AttributeValue.of(Decimal.parse("1".repeat(38))));
 
     @TempDir Path directory;
-    private Browser browser;
     private KvasirClient client;
     private String port;
 
@@ -416,67 +405,8 @@ class ConsoleBrowserIT {
         press("Delete");
     }
 
-    /// Checks for no overflow, a label on every control, and sufficient contrast.
-    private void requireReadable(String page) throws Exception {
-        for (int width : new int[] {320, 1280}) {
-            for (String scheme : List.of("dark", "light")) {
-                browser.look(width, 900, scheme);
-                until(
-                        "document.documentElement.scrollWidth <= "
-                                + width
-                                + " && [...document.querySelectorAll('dialog')].every((each) => each.scrollWidth <= each.clientWidth)");
-                JsonNode worst = browser.evaluate(Contrast.SCRIPT);
-                assertThat(worst.get("ratio").asDouble())
-                        .as("%s, %s: contrast of %s", page, scheme, worst)
-                        .isGreaterThanOrEqualTo(CONTRAST_MIN);
-                String kept = System.getProperty("kvasir.console.screenshots");
-                if (kept != null) {
-                    Files.write(
-                            Path.of(kept, page + "-" + width + "-" + scheme + ".png"),
-                            browser.screenshot());
-                }
-            }
-        }
-        until(
-                "[...document.querySelectorAll('input, select, textarea, button')].every((each) => each.labels.length || each.ariaLabel || each.matches('button:not(:empty)'))");
-    }
-
     private Optional<Item> stored(String table) {
         return client.get(GetItem.from(table, KEY).strong()).item();
-    }
-
-    private void go(String page) throws Exception {
-        browser.evaluate(
-                "new Promise((done) => { addEventListener('hashchange', () => done()); location.hash = '#/"
-                        + page
-                        + "'; })");
-    }
-
-    /// Presses Enter on a button of the topmost dialog, or else of the page.
-    private void press(String label) throws Exception {
-        until(
-                """
-                [...(document.querySelector('dialog:last-of-type') ?? main).querySelectorAll('button')].some((each) =>
-                  (each.ariaLabel ?? each.textContent) === '%s' && !each.form?.ariaBusy && (each.focus(), each === document.activeElement))
-                """
-                        .formatted(label));
-        browser.press("Enter");
-    }
-
-    private void click(String selector) throws Exception {
-        browser.evaluate("document.querySelector(\"" + selector + "\").click()");
-    }
-
-    private void enter(String selector, String text) throws Exception {
-        until(
-                "[...document.querySelectorAll(\""
-                        + selector
-                        + "\")].some((each) => (each.focus(), each.select(), each === document.activeElement))");
-        browser.type(text);
-    }
-
-    private void see(String selector, String... texts) {
-        eventually(() -> assertThat(text(selector)).contains(texts));
     }
 
     private void seeUnderLoad(String selector, String pattern) {
@@ -486,31 +416,5 @@ class ConsoleBrowserIT {
                             "Orders", ITEM.with("padding", AttributeValue.of("x".repeat(20_000)))));
             assertThat(text(selector).replace("\n", "")).matches(pattern);
         });
-    }
-
-    private void until(String condition) {
-        eventually(
-                () -> assertThat(browser.evaluate(condition).asBoolean()).as(condition).isTrue());
-    }
-
-    /// Evaluation fails while a page loads.
-    private void eventually(ThrowingRunnable check) {
-        await().atMost(WAIT)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(100))
-                .ignoreException(ExecutionException.class)
-                .untilAsserted(() -> {
-                    try {
-                        check.run();
-                    } catch (AssertionError e) {
-                        throw new AssertionError(
-                                e.getMessage() + "\n" + browser.complaints() + "\n" + text("body"),
-                                e);
-                    }
-                });
-    }
-
-    private String text(String selector) throws Exception {
-        return browser.evaluate("document.querySelector(\"" + selector + "\")?.innerText").asText();
     }
 }
