@@ -20,6 +20,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -120,6 +122,35 @@ public final class DirectoryObjectStore implements ObjectStore {
                     .collect(Comparators.least(limit, Comparator.<String>naturalOrder()));
         } catch (NoSuchFileException | NotDirectoryException e) {
             return List.of();
+        }
+    }
+
+    /// Visits the paths in the order of their keys, so that it opens only the directories needed.
+    @Override
+    public List<String> keysAfter(String directory, String after, int limit) throws IOException {
+        List<String> keys = new ArrayList<>();
+        Queue<String> paths = new PriorityQueue<>();
+        addChildren(resolve(ObjectKeys.checkPrefix(directory)), directory, after, paths);
+        while (keys.size() < limit && !paths.isEmpty()) {
+            String key = paths.remove();
+            BasicFileAttributes file = attributes(root.resolve(key)).orElse(null);
+            if (file != null && file.isDirectory()) {
+                addChildren(root.resolve(key), key + "/", after, paths);
+            } else if (file != null && file.isRegularFile() && key.compareTo(after) > 0) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    private static void addChildren(
+            Path directory, String prefix, String after, Queue<String> paths) throws IOException {
+        for (Path child : children(directory)) {
+            String key = prefix + child.getFileName();
+            // `0` follows `/`, so this text is above all keys below the child.
+            if ((key + "0").compareTo(after) > 0) {
+                paths.add(key);
+            }
         }
     }
 

@@ -42,6 +42,18 @@ public interface ObjectStore extends AutoCloseable {
         return list(directory).stream().map(Entry::key).limit(limit).toList();
     }
 
+    /// The first keys that start with a prefix and sort after a text, in order. A large listing is
+    /// read in parts with it.
+    ///
+    /// @param directory ends in a slash
+    default List<String> keysAfter(String directory, String after, int limit) throws IOException {
+        return list(directory).stream()
+                .map(Entry::key)
+                .filter(key -> key.compareTo(after) > 0)
+                .limit(limit)
+                .toList();
+    }
+
     /// The sorted names, without slashes, of the directories directly below a prefix.
     ///
     /// @param prefix empty, or ending in a slash

@@ -241,6 +241,25 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
+    public List<String> keysAfter(String directory, String after, int limit) throws IOException {
+        String prefix = root + ObjectKeys.checkPrefix(directory);
+        return call(
+                "list",
+                directory,
+                () -> {
+                    var pages =
+                            client.listObjectsV2Paginator(list ->
+                                    list.bucket(bucket).prefix(prefix).startAfter(root + after));
+                    return pages.contents().stream()
+                            .map(object -> object.key().substring(root.length()))
+                            // A store may ignore the start.
+                            .filter(key -> key.compareTo(after) > 0 && !key.endsWith("/"))
+                            .limit(limit)
+                            .toList();
+                });
+    }
+
+    @Override
     public List<String> directories(String prefix) throws IOException {
         String parent = root + ObjectKeys.checkPrefix(prefix);
         List<String> names =

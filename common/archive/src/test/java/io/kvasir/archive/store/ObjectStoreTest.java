@@ -40,6 +40,10 @@ class ObjectStoreTest {
                 .containsExactly(1_000_001L, 0L);
         assertThat(store.firstKeys("t/b/", 1)).containsExactly("t/b/1");
         assertThat(store.firstKeys("none/", 1)).isEmpty();
+        assertThat(store.keysAfter("t/", "t/", 2)).containsExactly("t/a b+%20&?#", "t/b/1");
+        assertThat(store.keysAfter("t/", "t/b/1", 2)).containsExactly("t/b/2");
+        assertThat(store.keysAfter("t/", "t/b0", 2)).isEmpty();
+        assertThat(store.keysAfter("none/", "none/", 2)).isEmpty();
         assertThat(store.directories("t/")).containsExactly("b");
         assertThatThrownBy(() -> store.get("t/b/1", 10)).hasMessageContaining("more than 10 bytes");
         assertThatThrownBy(() -> store.open("u/x"))

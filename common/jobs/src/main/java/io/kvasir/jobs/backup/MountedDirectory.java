@@ -137,6 +137,11 @@ public final class MountedDirectory implements ObjectStore {
     }
 
     @Override
+    public List<String> keysAfter(String parent, String after, int limit) throws IOException {
+        return mounted(() -> directory.keysAfter(parent, after, limit));
+    }
+
+    @Override
     public List<String> directories(String prefix) throws IOException {
         return mounted(() -> directory.directories(prefix));
     }
