@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.kvasir.model.error.RequestFailedException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +56,7 @@ public final class JobRunner implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("kvasir-job-", 0).factory());
 
     private volatile Predicate<Job> filter = _ -> true;
+    private volatile Map<Job.Key, Job> polled = Map.of();
 
     public JobRunner(Jobs jobs) {
         this.jobs = jobs;
@@ -90,6 +92,11 @@ public final class JobRunner implements AutoCloseable {
         return leases.stream().map(Lease::job).toList();
     }
 
+    /// The upcoming jobs of all routers, as of the last poll.
+    public Collection<Job> upcoming() {
+        return polled.values();
+    }
+
     private void poll() {
         try {
             while (!threads.isShutdown()) {
@@ -106,6 +113,7 @@ public final class JobRunner implements AutoCloseable {
 
     private void offerDue() {
         Map<Job.Key, Job> upcoming = shared.poll();
+        polled = upcoming;
         jobs.due(upcoming.values()).forEach(this::offer);
         if (shared.releaseAbandoned(upcoming, kinds.keySet())) {
             wakeUps.release();

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Int64Value;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +48,37 @@ class JobsTest {
         second.run(_ -> JobResult.SUCCEEDED);
         assertThat(state()).isEqualTo(7);
         assertThat(job().status()).isEqualTo(Job.Status.SUCCEEDED);
+    }
+
+    @Test
+    void jobThatKeepsFailingIsAHealthProblemUntilItMakesProgress() {
+        for (int i = 0; i < FailingJobs.ATTEMPTS_MIN; i++) {
+            assertThat(FailingJobs.problem(List.of(job()), Set.of("copy"))).isEmpty();
+            acquire()
+                    .run(_ -> {
+                        throw new IOException("access denied");
+                    });
+            now = now.plusSeconds(40);
+        }
+
+        // It has no handler for the job, which fails on other routers.
+        try (JobRunner runner = new JobRunner(jobs)) {
+            runner.register("other", 1, _ -> JobResult.DELETED);
+            runner.start();
+            await().atMost(WAIT).until(() -> !runner.upcoming().isEmpty());
+            HealthProblem vital =
+                    FailingJobs.problem(runner.upcoming(), Set.of("copy")).orElseThrow();
+            assertThat(vital.getReason()).isEqualTo("job copy a keeps failing: access denied");
+            assertThat(vital.getVerdict()).isEqualTo(Verdict.DEGRADED);
+            assertThat(
+                            FailingJobs.problem(runner.upcoming(), Set.of())
+                                    .map(HealthProblem::getVerdict))
+                    .contains(Verdict.HEALTHY);
+
+            acquire().checkpoint(Int64Value.of(1), 1, 2);
+            await().atMost(WAIT)
+                    .until(() -> FailingJobs.problem(runner.upcoming(), Set.of()).isEmpty());
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.cache.ChangeLists;
 import io.kvasir.jobs.CommonLevel;
+import io.kvasir.jobs.FailingJobs;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
 import io.kvasir.jobs.JobRunner;
@@ -87,6 +88,7 @@ final class JobServices {
                     PrivateFiles.NONE);
     private Optional<BackupSetupEditor> setupEditor = Optional.empty();
     private boolean runsArchiveJobs;
+    private volatile Set<String> backupKinds = Set.of();
 
     /// `parts` receives what must be closed.
     JobServices(
@@ -196,6 +198,7 @@ final class JobServices {
             runsArchiveJobs = true;
             Set<String> others = runner.kinds();
             backups.start(runner, name);
+            backupKinds = Set.copyOf(Sets.difference(runner.kinds(), others));
             transfers.register(runner);
             Set<String> onArchives = Set.copyOf(Sets.difference(runner.kinds(), others));
             runner.takeOnly(job -> !onArchives.contains(job.kind()) || backups.allows(job));
@@ -261,7 +264,10 @@ final class JobServices {
         return Stream.of(
                         backups.problems().stream(),
                         backups.scheduleProblems().stream(),
-                        backups.optOutProblem().stream())
+                        backups.optOutProblem().stream(),
+                        FailingJobs.problem(
+                                runner.upcoming(), backups.isSetUp() ? backupKinds : Set.of())
+                                .stream())
                 .flatMap(problems -> problems)
                 .toList();
     }
