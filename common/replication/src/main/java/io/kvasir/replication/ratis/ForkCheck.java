@@ -59,7 +59,8 @@ final class ForkCheck {
             LogReader reader,
             AgeLedger ages,
             long marked) {
-        this.marked = marked;
+        // A missing marker reads as 0, which is also the index of the first entry.
+        this.marked = marked == 0 ? RaftLog.INVALID_LOG_INDEX : marked;
         this.replica = replica;
         this.adapter = adapter;
         this.reader = reader;

@@ -157,6 +157,14 @@ final class EarlierMembersIT {
     }
 
     @Test
+    void replacesAnUncommittedFirstEntry() {
+        first.append(node, LogPosition.NONE, first.configuration(0, with(X), List.of()));
+        second.append(node, LogPosition.NONE, second.configuration(0, with(X, Y), List.of()));
+
+        assertThat(voters()).isEqualTo(with(X, Y));
+    }
+
+    @Test
     void forgetsAConfigurationThatOtherEntriesReplace() {
         first.append(
                 node,
