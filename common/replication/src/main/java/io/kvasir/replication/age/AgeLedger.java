@@ -122,13 +122,16 @@ public final class AgeLedger {
     }
 
     /// A member that was off when this disk got its new storage id has yet to learn whether the
-    /// previous one has misled others.
+    /// previous one has misled others. Its groups may have replaced it by then.
     private void addConfessions(Content former) {
-        List<Row> members =
-                former.rows().stream().filter(each -> isMember(each.address())).toList();
-        long latest = members.stream().mapToLong(Row::age).max().orElse(0);
-        for (Row each : members) {
-            if (latest > each.age() + SKEW_ROUNDS) {
+        long latest =
+                former.rows().stream()
+                        .filter(each -> isMember(each.address()))
+                        .mapToLong(Row::age)
+                        .max()
+                        .orElse(0);
+        for (Row each : former.rows()) {
+            if (!each.address().equals(WITNESS) && latest > each.age() + SKEW_ROUNDS) {
                 Pair pair = new Pair(each.peer(), each.age(), each.seen());
                 confessions.put(
                         each.peer(), new AgeReport(former.owner(), true, latest, List.of(pair)));

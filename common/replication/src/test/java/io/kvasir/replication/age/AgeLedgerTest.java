@@ -139,6 +139,23 @@ final class AgeLedgerTest {
     }
 
     @Test
+    void tellsAPeerThatWasReplacedMeanwhile() throws IOException {
+        byte[] snapshot = Files.readAllBytes(b.file);
+        run(3, a, b);
+        b.restore(snapshot);
+        for (int round = 0; round < 40; round++) {
+            b.ages.advance(Map.of(id("c"), "c:1"));
+            assertThat(b.call(c)).isTrue();
+        }
+        AgeFiles files = new AgeFiles(b.file.getParent());
+        files.reset();
+        b.ages = new AgeLedger(ReplicaId.parse("b.new"), files, () -> 0);
+
+        assertThat(a.call(b)).isTrue();
+        assertThat(a.ages.misleading()).containsExactly(id("b"));
+    }
+
+    @Test
     void learnsItFromAWitness() throws IOException {
         Server plane = new Server("plane");
         byte[] snapshot = Files.readAllBytes(b.file);
