@@ -70,7 +70,7 @@ final class EntryComposer {
         this.level = level;
         this.sizes = sizes;
         this.metrics = metrics;
-        this.evaluator = new OperationEvaluator(clock, leaderClock, metrics);
+        this.evaluator = new OperationEvaluator(clock, leaderClock, metrics, level);
     }
 
     /// Starts a new chain from the applied state.

@@ -1,6 +1,7 @@
 package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.LeaderCommand;
@@ -10,6 +11,7 @@ import io.kvasir.node.partition.evaluation.EvaluationContext;
 import io.kvasir.node.partition.evaluation.WriteAdmission;
 import io.kvasir.node.proposer.Submission.Operation;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The evaluator of client operations on a leader. It decides whether to admit an operation,
@@ -18,8 +20,14 @@ final class OperationEvaluator {
     private final ProposerClock clock;
     private final LeaderClock leaderClock;
     private final ProposerMetrics metrics;
+    private final Supplier<Level> level;
 
-    OperationEvaluator(ProposerClock clock, LeaderClock leaderClock, ProposerMetrics metrics) {
+    OperationEvaluator(
+            ProposerClock clock,
+            LeaderClock leaderClock,
+            ProposerMetrics metrics,
+            Supplier<Level> level) {
+        this.level = level;
         this.clock = clock;
         this.leaderClock = leaderClock;
         this.metrics = metrics;
@@ -41,7 +49,8 @@ final class OperationEvaluator {
                         leaderClock.nowMs(),
                         view,
                         state.locks() > 0 || mayLock,
-                        state.tables()),
+                        state.tables(),
+                        level.get()),
                 state.tables().rules().isEmpty() ? 0 : clock.ttlSeconds().getAsLong());
     }
 

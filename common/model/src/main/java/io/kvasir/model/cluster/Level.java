@@ -115,6 +115,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The entries of global indexes hold their items' TTL attribute, even if it is not projected.
     public static final Level INDEXED_TTL = REVERTED_DISKS;
 
+    /// Token records hold the capacity that their writes have consumed in indexes.
+    public static final Level TOKEN_COSTS = REVERTED_DISKS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = REVERTED_DISKS;
 

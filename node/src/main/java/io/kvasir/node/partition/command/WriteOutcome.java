@@ -16,7 +16,7 @@ public sealed interface WriteOutcome extends CommandOutcome {
     ///   did not read it
     /// @param newSizeBytes likewise; 0 if the item does not exist now
     /// @param attributes the requested return values, as a serialized `kvasir.v1.Item`
-    /// @param indexes the capacity consumed in indexes, if requested; not stored with a token
+    /// @param indexes the capacity consumed in indexes, if requested
     record Done(
             long version,
             int oldSizeBytes,

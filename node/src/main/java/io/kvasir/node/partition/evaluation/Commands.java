@@ -57,7 +57,12 @@ public final class Commands {
                 evaluate(
                         command,
                         new EvaluationContext(
-                                version, context.nowMs(), seen, context.locks(), tables));
+                                version,
+                                context.nowMs(),
+                                seen,
+                                context.locks(),
+                                tables,
+                                context.level()));
         List<Mutation> mutations =
                 LocalIndexPointers.withPointers(tables, written.mutations(), view);
         mutations = TtlEntries.withIndexEntries(tables, ttlSeconds, mutations);

@@ -1,6 +1,7 @@
 package io.kvasir.node.partition.evaluation;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.KnownTables;
@@ -16,12 +17,24 @@ import org.jspecify.annotations.Nullable;
 /// @param view the store as it will be once all earlier mutations are applied
 /// @param locks whether a transaction may hold a lock on any item of the partition
 /// @param tables the table rules in effect
+/// @param level limits the formats that may be stored
 public record EvaluationContext(
         long version,
         long nowMs,
         Function<Bytes, @Nullable Bytes> view,
         boolean locks,
-        KnownTables tables) {
+        KnownTables tables,
+        Level level) {
+    /// Creates a context at this build's level.
+    public EvaluationContext(
+            long version,
+            long nowMs,
+            Function<Bytes, @Nullable Bytes> view,
+            boolean locks,
+            KnownTables tables) {
+        this(version, nowMs, view, locks, tables, Level.OF_BUILD);
+    }
+
     /// Creates a context for tables without rules.
     public EvaluationContext(
             long version, long nowMs, Function<Bytes, @Nullable Bytes> view, boolean locks) {

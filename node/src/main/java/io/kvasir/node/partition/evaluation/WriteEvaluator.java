@@ -75,7 +75,7 @@ public final class WriteEvaluator {
                 new TokenRecord(
                         token.fingerprint(), context.nowMs() + TOKEN_VALID_MS, first.outcome());
         List<Mutation> mutations = new ArrayList<>(first.mutations());
-        mutations.add(new Mutation.Put(key, remembered.encode(key)));
+        mutations.add(new Mutation.Put(key, remembered.atLevel(context.level()).encode(key)));
         return new Evaluation(first.outcome(), mutations);
     }
 

@@ -3,6 +3,7 @@ package io.kvasir.node.partition.evaluation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.expression.Substitutions;
 import io.kvasir.model.expression.UpdateExpression;
@@ -16,10 +17,12 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexProjection;
+import io.kvasir.model.table.IndexUnits;
 import io.kvasir.node.partition.MemoryReplica;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
+import io.kvasir.node.partition.command.WriteCommand.RequestToken;
 import io.kvasir.node.partition.command.WriteCommand.ReturnedAttributes;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.maintenance.Maintenance;
@@ -119,6 +122,39 @@ class IndexedWriteTest {
                                 + " IndexName: by-genre");
         assertThat(put(item.with("year", AttributeValue.of(1959)))).isEmpty();
         assertThat(put(Item.of("other", AttributeValue.of(true)))).isEmpty();
+    }
+
+    @Test
+    void repeatsTheIndexCostsToARetry() {
+        indexed(index("all", Index.Scope.GLOBAL, Index.State.ACTIVE));
+        Item item =
+                Item.of("genre", AttributeValue.of("jazz")).with("year", AttributeValue.of(1959));
+        var command =
+                new WriteCommand(
+                        KEY,
+                        Optional.of(new RequestToken("t", 7)),
+                        new Change.Put(Bytes.ofOwned(ItemCodec.toBytes(item).toByteArray()), 10),
+                        Optional.empty(),
+                        ReturnedAttributes.ALL_NEW,
+                        false,
+                        false);
+        var context =
+                new EvaluationContext(5, 0, replica.store::get, false, replica.state.tables());
+
+        WriteEvaluator.Evaluation first = WriteEvaluator.evaluate(command, context);
+        replica.log(first.mutations());
+
+        assertThat(((WriteOutcome.Done) first.outcome()).indexes()).hasSize(1);
+        assertThat(WriteEvaluator.evaluate(command, context).outcome()).isEqualTo(first.outcome());
+    }
+
+    @Test
+    void storesNoIndexCostsBesideThePreviousRelease() {
+        var done = new WriteOutcome.Done(1, 0, 10, Optional.empty());
+        var costs = List.of(new IndexUnits("all", Index.Scope.GLOBAL, 1));
+
+        assertThat(new TokenRecord(7, 9, done.costing(costs)).atLevel(new Level(11)))
+                .isEqualTo(new TokenRecord(7, 9, done));
     }
 
     @Test
