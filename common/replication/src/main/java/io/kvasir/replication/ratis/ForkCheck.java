@@ -53,6 +53,11 @@ final class ForkCheck {
     /// The misleading servers at the last time that this replica was known to agree with its group.
     private volatile Set<ReplicaId> cleared = Set.of();
 
+    /// The misleading servers that [#leads] has last seen, and since when.
+    private Set<ReplicaId> noticed = Set.of();
+
+    private long noticedNanos;
+
     ForkCheck(
             RaftServer.Division replica,
             StateMachineAdapter adapter,
@@ -91,9 +96,18 @@ final class ForkCheck {
                 && matched > log.tombstone().lastEntry().getIndex();
     }
 
-    /// Records that this replica leads with a quorum.
-    void leads() {
-        cleared = ages.misleading();
+    /// Ends the wariness of a leader, once a quorum has responded after it began. Until then, the
+    /// leader may be a deposed one that was suspended. Only the timer thread calls it.
+    ///
+    /// @param silentNanos the time since a quorum has last responded
+    void leads(long silentNanos, long nowNanos) {
+        Set<ReplicaId> known = ages.misleading();
+        if (!known.equals(noticed)) {
+            noticed = known;
+            noticedNanos = nowNanos;
+        } else if (silentNanos < nowNanos - noticedNanos) {
+            cleared = known;
+        }
     }
 
     /// Whether deleting the replica may lose entries that its group lacks.

@@ -430,7 +430,7 @@ final class RatisLog implements ReplicatedLog {
         }
         if (leads) {
             fitness.tick(running, nowNanos);
-            forks().leads();
+            forks().leads(silent, nowNanos);
         }
         if (flush.isDue(nowNanos)) {
             adapter.requestTurn();
