@@ -193,7 +193,7 @@ public final class ControlPlane implements AutoCloseable {
                 client,
                 stateMachine,
                 replication,
-                new DiskWatch(config, replication, client),
+                new DiskWatch(config, replication, client, () -> stateMachine.state().level()),
                 cluster,
                 addresses,
                 new LeaderGate(log, addresses, Timers.SYSTEM),

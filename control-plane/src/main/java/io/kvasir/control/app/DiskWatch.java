@@ -2,6 +2,7 @@ package io.kvasir.control.app;
 
 import io.grpc.stub.StreamObserver;
 import io.kvasir.files.DurableFiles;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.AgeExchange;
 import io.kvasir.proto.internal.v1.IdentifyResponse;
 import io.kvasir.proto.internal.v1.SelfCheck;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,14 +50,20 @@ final class DiskWatch extends WitnessGrpc.WitnessImplBase {
     private final ControlPlaneConfig config;
     private final RatisReplicationServer replication;
     private final PeerClient client;
+    private final Supplier<Level> level;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final CompletableFuture<Void> replaceable = new CompletableFuture<>();
     private volatile boolean isForked;
     private volatile boolean keepsFork;
     private boolean hasMoved;
 
-    DiskWatch(ControlPlaneConfig config, RatisReplicationServer replication, PeerClient client) {
+    DiskWatch(
+            ControlPlaneConfig config,
+            RatisReplicationServer replication,
+            PeerClient client,
+            Supplier<Level> level) {
         this.config = config;
+        this.level = level;
         this.replication = replication;
         this.client = client;
         readFiles();
@@ -99,6 +107,9 @@ final class DiskWatch extends WitnessGrpc.WitnessImplBase {
         for (long led = 0; led < pollsMin; ) {
             if (stopped.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
                 return;
+            }
+            if (level.get().has(Level.REVERTED_DISKS)) {
+                replication.ages().requireReports();
             }
             readFiles();
             led = (isForked || replication.reverted().isDone()) && hasLeader() ? led + 1 : 0;

@@ -135,7 +135,8 @@ final class ReplicaHost {
             var calls =
                     new ControlPlaneCalls(
                             runtime.config().controlPlanes(), runtime.tls().credentials());
-            Witnesses witnesses = runtime.own(new Witnesses(raft.ages(), calls));
+            Witnesses witnesses =
+                    runtime.own(new Witnesses(raft.ages(), calls, cluster.membership()::level));
             if (!raft.stored().isEmpty()) {
                 witnesses.tick();
             }

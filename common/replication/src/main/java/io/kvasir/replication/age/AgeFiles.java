@@ -20,7 +20,8 @@ public record AgeFiles(Path directory) {
     record Row(ReplicaId peer, long age, long seen, boolean isMisleading, String address) {}
 
     /// @param floor the age toward a peer without a row
-    record Content(ReplicaId owner, long floor, List<Row> rows) {}
+    /// @param requiresReports see [AgeLedger#requireReports]
+    record Content(ReplicaId owner, long floor, boolean requiresReports, List<Row> rows) {}
 
     /// Whether a peer has proved that this disk went back in time.
     public boolean isReverted() {
@@ -43,7 +44,9 @@ public record AgeFiles(Path directory) {
 
     /// @return empty if the file is corrupt
     Optional<Content> read(ReplicaId self) throws IOException {
-        return Files.exists(ages()) ? parse(ages()) : Optional.of(new Content(self, 0, List.of()));
+        return Files.exists(ages())
+                ? parse(ages())
+                : Optional.of(new Content(self, 0, false, List.of()));
     }
 
     Optional<Content> readFormer() throws IOException {
@@ -61,7 +64,8 @@ public record AgeFiles(Path directory) {
                 new Content(
                         ReplicaId.parse(lines.get(1)),
                         Long.parseLong(lines.get(2)),
-                        lines.stream().skip(3).map(AgeFiles::row).toList()));
+                        Boolean.parseBoolean(lines.get(3)),
+                        lines.stream().skip(4).map(AgeFiles::row).toList()));
     }
 
     private static Row row(String line) {
@@ -77,6 +81,7 @@ public record AgeFiles(Path directory) {
     void write(Content content) throws IOException {
         StringBuilder body =
                 new StringBuilder(HEADER + "\n" + content.owner() + "\n" + content.floor() + "\n");
+        body.append(content.requiresReports() + "\n");
         for (Row each : content.rows()) {
             body.append(each.peer() + " " + each.age() + " " + each.seen() + " ")
                     .append(each.isMisleading() + " " + each.address() + "\n");

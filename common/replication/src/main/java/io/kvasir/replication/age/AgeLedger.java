@@ -91,6 +91,7 @@ public final class AgeLedger {
 
     private Map<String, List<ReplicaId>> membersByAddress = Map.of();
     private long floor;
+    private boolean requiresReports;
     private boolean hasChanged;
 
     /// @param files in a directory that has been synced since the last process ended
@@ -101,12 +102,13 @@ public final class AgeLedger {
         this.files = files;
         Optional<Content> intact = files.read(self);
         Content stored =
-                intact.orElseGet(() -> new Content(self, wallMillis.getAsLong(), List.of()));
+                intact.orElseGet(() -> new Content(self, wallMillis.getAsLong(), false, List.of()));
         if (intact.isEmpty()) {
             files.write(stored);
         }
         files.readFormer().ifPresent(this::addConfessions);
         floor = stored.floor();
+        requiresReports = stored.requiresReports();
         for (Row row : stored.rows()) {
             Peer peer = peer(row.peer());
             peer.age = row.age();
@@ -248,6 +250,18 @@ public final class AgeLedger {
         return (accepted.isEmpty() || accepted.getFirst()) && !isReverted();
     }
 
+    /// Records for good that every server of the cluster reports its ages. One that does not was
+    /// restored, with its program, from a snapshot that precedes the upgrade.
+    public synchronized void requireReports() {
+        hasChanged |= !requiresReports;
+        requiresReports = true;
+    }
+
+    /// Whether a member's call or response counts although it has no report.
+    public synchronized boolean admitsWithoutReport() {
+        return !requiresReports && !isReverted();
+    }
+
     /// Takes the report of a node, or the response of a control plane.
     public synchronized void receiveFromWitness(String text) {
         AgeReport.parse(text).stream()
@@ -338,7 +352,7 @@ public final class AgeLedger {
                 peers.entrySet().stream()
                         .map(each -> row(each.getKey(), each.getValue(), raised))
                         .toList();
-        return Optional.of(new Content(self, floor, rows));
+        return Optional.of(new Content(self, floor, requiresReports, rows));
     }
 
     private static Row row(ReplicaId id, Peer peer, long raised) {

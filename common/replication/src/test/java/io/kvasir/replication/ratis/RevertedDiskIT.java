@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.kvasir.replication.Fork;
 import io.kvasir.replication.LogCorruptedException;
+import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.age.AgeLedger;
 import io.kvasir.replication.ratis.TestCluster.Node;
 import io.kvasir.replication.ratis.storage.GroupFiles;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -187,6 +190,35 @@ final class RevertedDiskIT {
         assertThat(a.server.releases(cluster.group)).isFalse();
         a.server.forkSaved(cluster.group);
         assertThat(a.server.releases(cluster.group)).isTrue();
+    }
+
+    /// As after a suspension, C still takes itself for the leader when it hears of B's revert.
+    @Test
+    void staysWaryAsALeaderThatNoQuorumHasConfirmedSince() throws IOException {
+        start(TestCluster::longElectionTimeouts);
+        AgeLedger ages = c.server.ages();
+        ages.advance(Map.of(b.id, b.member().raftAddress()));
+        a.stop();
+        b.stop();
+
+        var _ = ages.receive("%s/false/0 %s/50/0".formatted(b.id, c.id));
+        var _ = ages.receive("%s/true/90 %s/10/0".formatted(b.id, c.id));
+
+        await().during(Duration.ofMillis(500)).until(((RatisLog) c.log).forks()::mayHaveForked);
+    }
+
+    @Test
+    void ignoresServersWithoutAgesOnceAllMustHaveThem() throws IOException {
+        startWithShortRounds();
+        var withoutAges = new ScriptedLeader(cluster.group, b.member(), 100);
+        a.server.ages().requireReports();
+        awaitAging(a);
+        a.stop();
+        a.restart();
+
+        assertThatThrownBy(() -> withoutAges.append(a, LogPosition.NONE))
+                .hasMessageContaining("gone back in time");
+        withoutAges.append(c, LogPosition.NONE);
     }
 
     private void forkWhileAIsOff(int entriesInSecond) throws IOException {

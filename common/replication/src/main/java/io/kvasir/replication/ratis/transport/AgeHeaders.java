@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /// that the other side knows to be old neither gives nor gets a vote, and sends no entry. A machine
 /// that resumes with its memory has lost its connections, and so begins new calls too.
 ///
-/// Servers up to 0.6.0 send no report, and ignore it.
+/// Servers of 0.6.0 send no report, and ignore it. They count until the upgrade is finalized.
 final class AgeHeaders implements ServerInterceptor {
     private static final Metadata.Key<String> KEY =
             Metadata.Key.of("kvasir-ages", Metadata.ASCII_STRING_MARSHALLER);
@@ -36,7 +36,7 @@ final class AgeHeaders implements ServerInterceptor {
 
     private boolean accepts(Metadata received) {
         String report = received.get(KEY);
-        return report == null ? !ages.isReverted() : ages.receive(report);
+        return report == null ? ages.admitsWithoutReport() : ages.receive(report);
     }
 
     @Override
@@ -108,7 +108,8 @@ final class AgeHeaders implements ServerInterceptor {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            isRejected |= !accepts(trailers);
+            // Only a rejection has its report in the trailers.
+            isRejected |= trailers.containsKey(KEY) ? !accepts(trailers) : ages.isReverted();
             super.onClose(isRejected ? REVERTED : status, trailers);
         }
     }
