@@ -126,6 +126,11 @@ public final class Browser implements AutoCloseable {
         call("Page.navigate", Map.of("url", url));
     }
 
+    /// Accepts the certificates of a test cluster's own authority.
+    public void ignoreCertificateErrors() throws Exception {
+        call("Security.setIgnoreCertificateErrors", Map.of("ignore", true));
+    }
+
     /// @param scheme light or dark
     public void look(int width, int height, String scheme) throws Exception {
         call(
