@@ -220,6 +220,14 @@ class TypedValuesIT {
         ok("item get T 10002 --strong");
     }
 
+    @Test
+    void sqlExplainsAnInvalidStatement() {
+        Ran ran = run("sql --param 1", "SELECT *\nFROM Music WHERE n = ? LIMIT 10");
+
+        assertThat(ran.status()).isEqualTo(2);
+        assertThat(ran.err()).contains("`LIMIT` (line 2, column 24)", "--limit");
+    }
+
     private Ran ok(String words, String... more) {
         Ran ran = run(words, more);
         assertThat(ran.status()).as("%s", ran).isZero();

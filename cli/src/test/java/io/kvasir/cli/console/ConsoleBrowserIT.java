@@ -66,6 +66,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
                 browser.visit("http://127.0.0.1:" + port + "/console#/partiql");
                 see("main", "Log in to access data");
                 logIn("admin", "127.0.0.1");
+                explainInvalidStatement();
                 createTableByKeyboard();
                 editItem();
                 findItems();
@@ -199,6 +200,15 @@ class ConsoleBrowserIT extends ConsoleDriver {
         press("Run");
         see("#items", "4711", HOSTILE);
         requireReadable("partiql");
+    }
+
+    private void explainInvalidStatement() throws Exception {
+        go("partiql");
+        enter("#statement", "SELECT *\nFROM Pages-restored");
+        press("Run");
+        until("main.querySelector('[role=alert]').textContent !== ''");
+        assertThat(text("main [role=alert]"))
+                .contains("`-` (line 2, column 11)", "write \"Pages-restored\"");
     }
 
     private void restoreBackup() throws Exception {

@@ -5,6 +5,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.model.expression.partiql.KeyedCondition;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -139,8 +140,7 @@ public final class StatementService implements Statements {
     private BatchExecuteStatementResponse batch(
             BatchExecuteStatementRequest request, Caller caller) {
         requireCount(request.getStatementsCount(), BATCH_STATEMENTS_MAX);
-        List<Statement> statements =
-                request.getStatementsList().stream().map(StatementService::parsed).toList();
+        List<Statement> statements = parsed(request.getStatementsList());
         statements.forEach(StatementService::requireNoExists);
         if (statements.stream().map(Statement.Select.class::isInstance).distinct().count() > 1) {
             throw new InvalidArgumentException(
@@ -232,8 +232,7 @@ public final class StatementService implements Statements {
     private ExecuteTransactionResponse transaction(
             ExecuteTransactionRequest request, Caller caller) {
         requireCount(request.getStatementsCount(), Limits.TRANSACTION_ACTIONS_MAX);
-        List<Statement> statements =
-                request.getStatementsList().stream().map(StatementService::parsed).toList();
+        List<Statement> statements = parsed(request.getStatementsList());
         long reads = statements.stream().filter(Statement.Select.class::isInstance).count();
         if (reads > 0 && reads < statements.size()) {
             throw new InvalidArgumentException(
@@ -302,6 +301,19 @@ public final class StatementService implements Statements {
         }
     }
 
+    private static List<Statement> parsed(List<io.kvasir.proto.v1.Statement> all) {
+        List<Statement> statements = new ArrayList<>();
+        for (io.kvasir.proto.v1.Statement wire : all) {
+            try {
+                statements.add(parsed(wire));
+            } catch (InvalidArgumentException e) {
+                throw new InvalidArgumentException(
+                        "statement " + (statements.size() + 1) + ": " + e.getMessage());
+            }
+        }
+        return statements;
+    }
+
     private static Statement parsed(io.kvasir.proto.v1.Statement wire) {
         int length = wire.getText().length();
         if (length < 1 || length > STATEMENT_CHARS_MAX) {
@@ -311,7 +323,7 @@ public final class StatementService implements Statements {
                             + " characters; it must have 1 to "
                             + STATEMENT_CHARS_MAX);
         }
-        return Statement.parse(wire.getText(), parameters(wire));
+        return Statement.parseExplained(wire.getText(), parameters(wire));
     }
 
     private static List<AttributeValue> parameters(io.kvasir.proto.v1.Statement wire) {
@@ -330,6 +342,7 @@ public final class StatementService implements Statements {
 
     private static Action action(
             io.kvasir.proto.v1.Statement wire, Statement statement, Table table) {
+        KeyedCondition.requireWholeKey(statement, table.keySchema());
         return StatementWrites.action(statement, table, wire.getReturnItemOnConditionFailure());
     }
 

@@ -41,6 +41,33 @@ public record KeyedCondition(Item key, Optional<Condition> rest) {
         return new KeyedCondition(new Item(key), joined(rest));
     }
 
+    /// Rejects a statement on one item whose condition lacks a key attribute, with the remedy that
+    /// DynamoDB's message omits.
+    public static void requireWholeKey(Statement statement, KeySchema schema) {
+        switch (statement) {
+            case Statement.Update update -> requireWholeKey(update.where(), schema);
+            case Statement.Delete delete -> requireWholeKey(delete.where(), schema);
+            case Statement.Exists exists -> requireWholeKey(exists.select().where(), schema);
+            case Statement.Insert insert -> {}
+            case Statement.Select select -> {}
+        }
+    }
+
+    private static void requireWholeKey(Optional<Condition> where, KeySchema schema) {
+        List<String> names = new ArrayList<>(List.of(schema.partitionKey().name()));
+        schema.sortKey().ifPresent(sort -> names.add(sort.name()));
+        List<Condition> terms = terms(where);
+        for (String name : names) {
+            if (terms.stream().noneMatch(term -> name.equals(equated(term)))) {
+                throw new InvalidArgumentException(
+                        NO_KEY
+                                + ": the statement applies to one item; write WHERE \""
+                                + String.join("\" = … AND \"", names)
+                                + "\" = …");
+            }
+        }
+    }
+
     /// Returns the conjuncts of the clause.
     static List<Condition> terms(Optional<Condition> where) {
         List<Condition> terms = new ArrayList<>();

@@ -1,9 +1,9 @@
 package io.kvasir.model.expression.partiql;
 
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.OperandRules;
 import io.kvasir.model.expression.UpdateAction;
+import io.kvasir.model.expression.partiql.StatementErrors.Wording;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
@@ -16,17 +16,26 @@ public sealed interface Statement {
     /// Returns the name of the target table.
     String table();
 
+    /// Parses a statement, and rejects an invalid one in DynamoDB's words.
+    ///
     /// @param parameters the values of the `?` placeholders, in order
     /// @throws InvalidArgumentException if the statement is malformed, or has more `?` than
     ///   parameters
     static Statement parse(String text, List<AttributeValue> parameters) {
-        return new StatementParser(text, parameters, OperandRules::check).statement();
+        return new StatementParser(text, Wording.DYNAMODB, parameters, OperandRules::check)
+                .statement();
+    }
+
+    /// Like [#parse], with errors that name the token, its line and column, and the remedy.
+    static Statement parseExplained(String text, List<AttributeValue> parameters) {
+        return new StatementParser(text, Wording.EXPLAINED, parameters, OperandRules::check)
+                .statement();
     }
 
     /// Like [#parse], without checking the types of operands. It shows where the parameters are
     /// used while their values are still unknown.
     static Statement parseUnchecked(String text, List<AttributeValue> parameters) {
-        return new StatementParser(text, parameters, condition -> {}).statement();
+        return new StatementParser(text, Wording.DYNAMODB, parameters, condition -> {}).statement();
     }
 
     /// A SELECT statement.

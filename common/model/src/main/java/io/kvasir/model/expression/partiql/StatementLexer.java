@@ -14,14 +14,16 @@ final class StatementLexer {
                     ",", ".", ":", "*", "+", "-", ";");
 
     private final String text;
+    private final StatementErrors errors;
     private int at;
 
-    private StatementLexer(String text) {
-        this.text = text;
+    private StatementLexer(StatementErrors errors) {
+        this.text = errors.text();
+        this.errors = errors;
     }
 
-    static List<StatementToken> tokens(String text) {
-        StatementLexer lexer = new StatementLexer(text);
+    static List<StatementToken> tokens(StatementErrors errors) {
+        StatementLexer lexer = new StatementLexer(errors);
         List<StatementToken> tokens = new ArrayList<>();
         StatementToken token;
         do {
@@ -31,9 +33,9 @@ final class StatementLexer {
         return tokens;
     }
 
-    static InvalidArgumentException malformed(String detail) {
-        return new InvalidArgumentException(
-                "Statement wasn't well formed, can't be processed: " + detail);
+    /// The error for the text from `start` to the current position.
+    private InvalidArgumentException malformed(int start, String detail, String remedy) {
+        return errors.malformed(read(Kind.SIGN, start), detail, remedy);
     }
 
     private StatementToken next() {
@@ -68,8 +70,9 @@ final class StatementLexer {
                 return read(Kind.SIGN, start);
             }
         }
-        // DynamoDB's message does not name the character either.
-        throw malformed("");
+        at = text.offsetByCodePoints(start, 1);
+        // DynamoDB's message has no detail.
+        throw malformed(start, "", Remedies.forCharacter(text.codePointAt(start)));
     }
 
     private StatementToken read(Kind kind, int start) {
@@ -86,7 +89,8 @@ final class StatementLexer {
             } else if (text.startsWith("/*", at)) {
                 int end = text.indexOf("*/", at + 2);
                 if (end < 0) {
-                    throw malformed("");
+                    at += 2;
+                    throw malformed(at - 2, "", "close the comment with */");
                 }
                 at = end + 2;
             } else {
@@ -98,7 +102,7 @@ final class StatementLexer {
     /// A doubled quote stands for one.
     private String quoted(char quote) {
         StringBuilder content = new StringBuilder();
-        at++;
+        int start = at++;
         while (at < text.length()) {
             char c = text.charAt(at++);
             if (c != quote) {
@@ -110,7 +114,12 @@ final class StatementLexer {
                 return content.toString();
             }
         }
-        throw malformed("Unterminated " + (quote == '"' ? "name" : "string"));
+        String kind = quote == '"' ? "name" : "string";
+        throw malformed(
+                start,
+                "Unterminated " + kind,
+                "close the %s with a straight %c, and double any %c inside it"
+                        .formatted(kind, quote, quote));
     }
 
     private void skipNumber() {

@@ -22,17 +22,27 @@ import java.util.stream.Stream;
 
 /// The clause-by-clause parser of PartiQL statements.
 final class StatementParser {
+    private static final String TABLE_ONLY =
+            "an index cannot be written; name only the table, in double quotes if it has a dot";
+
+    private final StatementErrors errors;
     private final StatementReader reader;
     private final WhereParser whereParser;
     private int operators;
 
-    StatementParser(String text, List<AttributeValue> parameters, Consumer<Condition> check) {
-        this.reader = new StatementReader(text, parameters);
-        this.whereParser = new WhereParser(reader, check);
+    StatementParser(
+            String text,
+            StatementErrors.Wording wording,
+            List<AttributeValue> parameters,
+            Consumer<Condition> check) {
+        this.errors = new StatementErrors(text, wording);
+        this.reader = new StatementReader(errors, parameters);
+        this.whereParser = new WhereParser(reader, errors, check);
     }
 
     Statement statement() {
         Statement statement;
+        reader.tried("SELECT");
         if (reader.peek().isKeyword("SELECT")) {
             statement = select();
         } else if (reader.takeKeyword("INSERT")) {
@@ -54,19 +64,23 @@ final class StatementParser {
 
     private InvalidArgumentException noManipulation() {
         if (reader.isAtName() && reader.second().isKeyword("IS")) {
+            StatementToken first = reader.peek();
             whereParser.condition();
-            return new InvalidArgumentException("Unsupported operation: IsType");
+            return errors.at(
+                    first, "Unsupported operation: IsType", "a condition belongs after WHERE");
         }
-        return StatementLexer.malformed("Expected data manipulation");
+        return reader.malformed("Expected data manipulation");
     }
 
     private Statement.Exists exists() {
-        reader.next();
+        StatementToken keyword = reader.next();
         reader.next();
         Statement.Select select = select();
         if (select.index().isPresent()) {
-            throw new InvalidArgumentException(
-                    "Reads on indices are not supported within transactions.");
+            throw errors.at(
+                    keyword,
+                    "Reads on indices are not supported within transactions.",
+                    "a transaction cannot read an index; name only the table");
         }
         reader.expect(")", "RIGHT_PAREN");
         return new Statement.Exists(select);
@@ -83,7 +97,7 @@ final class StatementParser {
         reader.expectKeyword("FROM");
         String table = reader.tableName();
         Optional<String> index = indexName();
-        reader.rejectAlias();
+        reader.rejectAlias("WHERE", "ORDER BY", Remedies.END);
         Optional<Condition> where = where();
         List<Statement.Order> orders = new ArrayList<>();
         if (reader.takeKeyword("ORDER")) {
@@ -103,21 +117,26 @@ final class StatementParser {
     /// Parses the index name that may follow a table name.
     private Optional<String> indexName() {
         Optional<String> index =
-                reader.take(".") ? Optional.of(reader.tableName()) : Optional.empty();
+                reader.peek().isSign(".") && reader.take(".")
+                        ? Optional.of(reader.tableName())
+                        : Optional.empty();
         if (reader.peek().isSign(".")) {
-            throw new InvalidArgumentException(
-                    "A path may contain at most 2 components in the FROM clause");
+            throw errors.at(
+                    reader.peek(),
+                    "A path may contain at most 2 components in the FROM clause",
+                    "write \"Table\".\"Index\"; a name with a dot needs double quotes");
         }
         return index;
     }
 
     /// Parses the table of an UPDATE or DELETE.
-    private String writtenTable() {
+    private String writtenTable(String... clauses) {
         String table = reader.tableName();
+        StatementToken dot = reader.peek();
         if (indexName().isPresent()) {
-            throw new InvalidArgumentException("This operation is not supported on an index");
+            throw errors.at(dot, "This operation is not supported on an index", TABLE_ONLY);
         }
-        reader.rejectAlias();
+        reader.rejectAlias(clauses);
         return table;
     }
 
@@ -126,25 +145,31 @@ final class StatementParser {
             return reader.enclosed(this::column);
         }
         if (reader.isAtCall()) {
-            throw new InvalidArgumentException(
+            StatementToken function = reader.peek();
+            Optional<String> hint = aggregateHint(function);
+            throw errors.at(
+                    function,
                     "Unexpected path component at "
-                            + reader.position(reader.peek())
-                            + aggregateHint(reader.peek()));
+                            + errors.position(function)
+                            + hint.map(": "::concat).orElse(""),
+                    hint.orElse("SELECT cannot call functions; select the attribute itself"));
         }
         return new Column(reader.path());
     }
 
     /// Extends DynamoDB's message, which does not explain why `SELECT count(*)` fails.
-    private static String aggregateHint(StatementToken function) {
+    private static Optional<String> aggregateHint(StatementToken function) {
         if (function.isKeyword("COUNT")) {
-            return ": aggregate functions are not supported; to count items, use Query or Scan"
-                    + " with Select=COUNT, or kvasir table count";
+            return Optional.of(
+                    "aggregate functions are not supported; to count items, use Query or Scan"
+                            + " with Select=COUNT, or kvasir table count");
         }
         if (Stream.of("SUM", "AVG", "MIN", "MAX").anyMatch(function::isKeyword)) {
-            return ": aggregate functions are not supported; select the attribute and aggregate"
-                    + " it in the application";
+            return Optional.of(
+                    "aggregate functions are not supported; select the attribute and aggregate"
+                            + " it in the application");
         }
-        return "";
+        return Optional.empty();
     }
 
     private Statement.Insert insert() {
@@ -152,26 +177,36 @@ final class StatementParser {
         StatementToken name = reader.peek();
         String table = reader.tableName();
         if (reader.peek().isSign(".")) {
-            throw new InvalidArgumentException(
+            throw errors.at(
+                    reader.peek(),
                     "FROM clause may only contain a single table name in data manipulation"
                             + " statements at "
-                            + reader.position(name));
+                            + errors.position(name),
+                    TABLE_ONLY);
         }
         if (!reader.takeKeyword("VALUE")) {
-            throw StatementLexer.malformed("Unexpected token after expression");
+            String detail = "Unexpected token after expression";
+            throw reader.peek().isKeyword("VALUES") || reader.peek().isSign("(")
+                    ? errors.malformed(
+                            reader.peek(),
+                            detail,
+                            "INSERT takes one item as a map; " + Remedies.INSERT)
+                    : reader.malformed(detail);
         }
-        return new Statement.Insert(table, new Item(reader.item()));
+        StatementToken opening = reader.peek();
+        var attributes = reader.item();
+        return new Statement.Insert(table, reader.checkedAt(opening, () -> new Item(attributes)));
     }
 
     private Statement.Update update() {
-        String table = writtenTable();
+        String table = writtenTable("SET", "REMOVE");
         List<UpdateAction> actions = actions();
         return new Statement.Update(table, actions, where(), returning());
     }
 
     /// Parses the alternative form of an update, with its condition before its actions.
     private Statement.Update updateFrom() {
-        String table = writtenTable();
+        String table = writtenTable("WHERE");
         Optional<Condition> where = where();
         return new Statement.Update(table, actions(), where, returning());
     }
@@ -192,7 +227,7 @@ final class StatementParser {
             }
         }
         if (actions.isEmpty()) {
-            throw StatementLexer.malformed("Expected SET or REMOVE");
+            throw reader.malformed("Expected SET or REMOVE");
         }
         return actions;
     }
@@ -222,7 +257,8 @@ final class StatementParser {
         while (reader.peek().isSign("+") || reader.peek().isSign("-")) {
             // Each operator deepens the tree, which is evaluated recursively.
             if (++operators > Limits.EXPRESSION_OPERATORS_MAX) {
-                throw new InvalidArgumentException(
+                throw errors.at(
+                        reader.peek(),
                         "The statement contains too many operators; the limit for + and - is "
                                 + Limits.EXPRESSION_OPERATORS_MAX);
             }
@@ -247,25 +283,34 @@ final class StatementParser {
             arguments.add(operand());
         } while (reader.take(","));
         reader.expect(")", "RIGHT_PAREN");
+        String usage =
+                "write SET a = %s(a, <<'element'>>), with the same attribute twice"
+                        .formatted(name.toLowerCase(Locale.ROOT));
         if (arguments.size() != 2) {
-            throw new InvalidArgumentException(
-                    name + " must have exactly two arguments at " + reader.position(function));
+            throw errors.at(
+                    function,
+                    name + " must have exactly two arguments at " + errors.position(function),
+                    usage);
         }
         if (!arguments.getFirst().equals(new PathOperand(path))) {
-            throw new InvalidArgumentException(
+            throw errors.at(
+                    first,
                     "The first argument to "
                             + name
                             + " must equal the assignment value at "
-                            + reader.position(function));
+                            + errors.position(function),
+                    usage);
         }
         if (arguments.getLast() instanceof Constant(AttributeValue set) && isSet(set)) {
             return arguments.getLast();
         }
-        throw new InvalidArgumentException(
+        throw errors.at(
+                function,
                 "The second argument to "
                         + name
                         + " must be a value with type SET at "
-                        + reader.position(first));
+                        + errors.position(first),
+                "the second argument must be a set; " + usage);
     }
 
     private static boolean isSet(AttributeValue value) {
@@ -290,11 +335,13 @@ final class StatementParser {
                     case "list_append" -> Function.LIST_APPEND;
                     case "if_not_exists" -> Function.IF_NOT_EXISTS;
                     default ->
-                            throw new InvalidArgumentException(
+                            throw errors.at(
+                                    token,
                                     "Unrecognized function: "
                                             + token.text().toLowerCase(Locale.ROOT)
                                             + " at "
-                                            + reader.position(token));
+                                            + errors.position(token),
+                                    "the functions of SET are list_append, if_not_exists, set_add and set_delete");
                 };
         reader.enter();
         reader.next();
@@ -310,9 +357,10 @@ final class StatementParser {
     private Statement.Delete delete() {
         reader.expectKeyword("FROM");
         if (!reader.isAtName()) {
-            throw StatementLexer.malformed("Expected identifier for simple path");
+            reader.tried(Remedies.NAME);
+            throw reader.malformed("Expected identifier for simple path");
         }
-        String table = writtenTable();
+        String table = writtenTable("WHERE");
         return new Statement.Delete(table, where(), returning());
     }
 

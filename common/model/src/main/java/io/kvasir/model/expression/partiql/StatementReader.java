@@ -8,6 +8,7 @@ import io.kvasir.model.expression.partiql.StatementToken.Kind;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,20 +20,23 @@ final class StatementReader {
     /// Deeper nesting is rejected, so that no input overflows the stack.
     private static final int NESTING_LEVELS_MAX = 250;
 
-    private final String text;
+    private final StatementErrors errors;
     private final List<StatementToken> tokens;
     private final List<AttributeValue> parameters;
 
     /// The path within the current literal, for errors about numbers.
     private final List<String> trail = new ArrayList<>();
 
+    /// The signs, keywords and kinds of token that have been tried at the current token.
+    private final List<String> expected = new ArrayList<>();
+
     private int at;
     private int nesting;
     private int parametersUsed;
 
-    StatementReader(String text, List<AttributeValue> parameters) {
-        this.text = text;
-        this.tokens = StatementLexer.tokens(text);
+    StatementReader(StatementErrors errors, List<AttributeValue> parameters) {
+        this.errors = errors;
+        this.tokens = StatementLexer.tokens(errors);
         this.parameters = parameters;
     }
 
@@ -48,12 +52,14 @@ final class StatementReader {
         StatementToken token = tokens.get(at);
         if (token.kind() != Kind.END) {
             at++;
+            expected.clear();
         }
         return token;
     }
 
     boolean take(String sign) {
         if (!peek().isSign(sign)) {
+            tried(sign);
             return false;
         }
         next();
@@ -62,27 +68,56 @@ final class StatementReader {
 
     boolean takeKeyword(String keyword) {
         if (!peek().isKeyword(keyword)) {
+            tried(keyword);
             return false;
         }
         next();
         return true;
     }
 
+    /// Notes what would have been valid at the current token, for the error if nothing else is.
+    void tried(String alternative) {
+        expected.add(alternative);
+    }
+
+    /// A syntax error at the current token.
+    ///
+    /// @param detail the end of DynamoDB's message
+    InvalidArgumentException malformed(String detail) {
+        return errors.malformed(peek(), detail, advice());
+    }
+
+    private String advice() {
+        return new Remedies(errors.text(), tokens, at, expected).advice();
+    }
+
+    /// Runs a check that knows nothing of tokens, and attributes its error to one.
+    <T> T checkedAt(StatementToken token, Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (InvalidArgumentException e) {
+            throw errors.at(token, String.valueOf(e.getMessage()));
+        }
+    }
+
     void expect(String sign, String nameOfSign) {
         if (!take(sign)) {
-            throw StatementLexer.malformed("Expected " + nameOfSign);
+            throw malformed("Expected " + nameOfSign);
         }
     }
 
     void expectKeyword(String keyword) {
         if (!takeKeyword(keyword)) {
-            throw StatementLexer.malformed("Expected " + keyword);
+            throw malformed("Expected " + keyword);
         }
     }
 
     void enter() {
         if (++nesting > NESTING_LEVELS_MAX) {
-            throw StatementLexer.malformed("Nested more than " + NESTING_LEVELS_MAX + " levels");
+            throw errors.malformed(
+                    peek(),
+                    "Nested more than " + NESTING_LEVELS_MAX + " levels",
+                    "nest at most " + NESTING_LEVELS_MAX + " levels");
         }
     }
 
@@ -102,34 +137,23 @@ final class StatementReader {
     InvalidArgumentException unexpected() {
         StatementToken token = peek();
         if (Keywords.isOperator(token)) {
-            return StatementLexer.malformed("Unexpected operator");
+            return malformed("Unexpected operator");
         }
-        return StatementLexer.malformed(
-                Keywords.isReserved(token) ? "Unexpected keyword" : "Unexpected term");
+        return malformed(Keywords.isReserved(token) ? "Unexpected keyword" : "Unexpected term");
     }
 
     /// Call this after an operator that needs a right operand.
     void requireRightHandSide() {
         if (isAtEnd()) {
-            throw StatementLexer.malformed("Missing right-hand side expression of infix operator");
+            throw errors.malformed(
+                    peek(),
+                    "Missing right-hand side expression of infix operator",
+                    "add an operand after " + tokens.get(at - 1).text());
         }
     }
 
     private boolean isAtEnd() {
         return peek().kind() == Kind.END || peek().isSign(";");
-    }
-
-    /// Formats a token's position as in DynamoDB's errors: line, column and length.
-    String position(StatementToken token) {
-        int line = 1;
-        int lineStart = 0;
-        for (int i = 0; i < token.start(); i++) {
-            if (text.charAt(i) == '\n') {
-                line++;
-                lineStart = i + 1;
-            }
-        }
-        return line + ":" + (token.start() - lineStart + 1) + ":" + (token.end() - token.start());
     }
 
     boolean isAtName() {
@@ -154,8 +178,15 @@ final class StatementReader {
     }
 
     String name() {
-        if (!isAtName() || peek().text().isEmpty()) {
+        if (!isAtName()) {
+            tried(Remedies.NAME);
             throw unexpected();
+        }
+        if (peek().text().isEmpty()) {
+            throw errors.malformed(
+                    peek(),
+                    "Unexpected term",
+                    "a name cannot be empty; write the empty string as ''");
         }
         return next().text();
     }
@@ -163,30 +194,40 @@ final class StatementReader {
     /// Parses the name of a table or index.
     String tableName() {
         if (peek().kind() == Kind.QUOTED_NAME && peek().text().isEmpty()) {
-            throw new InvalidArgumentException("Path component cannot be an empty string");
+            throw errors.at(
+                    peek(),
+                    "Path component cannot be an empty string",
+                    "put the name between the quotes");
         }
         return name();
     }
 
     /// A name after the table's name would be an alias.
-    void rejectAlias() {
+    ///
+    /// @param clauses what may follow instead
+    void rejectAlias(String... clauses) {
         if (peek().isKeyword("AS") || isAtName()) {
-            throw new InvalidArgumentException("Aliasing is not supported");
+            expected.clear();
+            Collections.addAll(expected, clauses);
+            throw errors.at(peek(), "Aliasing is not supported", advice());
         }
     }
 
     Path path() {
+        StatementToken first = peek();
         List<PathStep> steps = new ArrayList<>(2);
         steps.add(new PathStep.Attribute(name()));
         while (true) {
-            if (take(".")) {
+            if (peek().isSign(".")) {
+                next();
                 if (Keywords.isReservedInPaths(peek())) {
-                    throw StatementLexer.malformed("Invalid path dot component");
+                    throw errors.malformed(
+                            peek(), "Invalid path dot component", Remedies.quoting(peek()));
                 }
                 steps.add(new PathStep.Attribute(name()));
             } else if (peek().isSign("[") && second().kind() == Kind.NUMBER) {
                 next();
-                steps.add(index(next().text()));
+                steps.add(index(next()));
                 expect("]", "RIGHT_BRACKET");
             } else if (peek().isSign("[") && second().kind() == Kind.STRING) {
                 next();
@@ -197,24 +238,30 @@ final class StatementReader {
             }
         }
         if (steps.size() > Limits.NESTING_LEVELS_MAX) {
-            throw new InvalidArgumentException(
+            throw errors.at(
+                    first,
                     "The document path has too many nesting levels; nesting levels: "
-                            + steps.size());
+                            + steps.size(),
+                    "a path has at most " + Limits.NESTING_LEVELS_MAX + " steps");
         }
         return new Path(steps);
     }
 
-    private static PathStep index(String digits) {
+    private PathStep index(StatementToken token) {
+        String digits = token.text();
         try {
             return new PathStep.Index(Integer.parseInt(digits));
         } catch (NumberFormatException e) {
-            throw new InvalidArgumentException(
-                    "List index is not within the allowable range; index: [" + digits + "]");
+            throw errors.at(
+                    token,
+                    "List index is not within the allowable range; index: [" + digits + "]",
+                    "a list index is a whole number from 0 to " + Integer.MAX_VALUE);
         }
     }
 
     /// Whether the current token starts a literal or parameter.
     boolean isAtValue() {
+        tried(Remedies.VALUE);
         StatementToken token = peek();
         return switch (token.kind()) {
             case STRING, NUMBER, PARAMETER -> true;
@@ -231,51 +278,47 @@ final class StatementReader {
     }
 
     AttributeValue value() {
+        if (isAtCall() && !isAtValue()) {
+            throw errors.at(
+                    peek(),
+                    "Unsupported data type: %s under key %s at %s"
+                            .formatted(
+                                    peek().text().toLowerCase(Locale.ROOT),
+                                    place(),
+                                    errors.position(peek())),
+                    "a value cannot call a function; write its result, or ?");
+        }
+        if (!isAtValue() && !peek().isSign("(")) {
+            throw malformed(Keywords.isReserved(peek()) ? "Unexpected keyword" : "Unexpected term");
+        }
         StatementToken token = next();
         return switch (token.kind()) {
             case STRING -> AttributeValue.of(token.text());
-            case NUMBER -> number(token.text());
-            case PARAMETER -> parameter();
-            case WORD -> word(token);
+            case NUMBER -> number(token, token.text());
+            case PARAMETER -> parameter(token);
+            case WORD ->
+                    token.isKeyword("NULL")
+                            ? new AttributeValue.NullValue()
+                            : AttributeValue.of(token.isKeyword("TRUE"));
             case SIGN -> {
                 enter();
                 AttributeValue value = compound(token);
                 leave();
                 yield value;
             }
-            case QUOTED_NAME, END -> throw StatementLexer.malformed("Unexpected term");
+            case QUOTED_NAME, END -> throw new IllegalStateException("no value: " + token.kind());
         };
     }
 
-    private AttributeValue word(StatementToken token) {
-        if (token.isKeyword("TRUE") || token.isKeyword("FALSE")) {
-            return AttributeValue.of(token.isKeyword("TRUE"));
-        }
-        if (token.isKeyword("NULL")) {
-            return new AttributeValue.NullValue();
-        }
-        if (peek().isSign("(")) {
-            throw new InvalidArgumentException(
-                    "Unsupported data type: "
-                            + token.text().toLowerCase(Locale.ROOT)
-                            + " under key "
-                            + place()
-                            + " at "
-                            + position(token));
-        }
-        throw StatementLexer.malformed(
-                Keywords.isReserved(token) ? "Unexpected keyword" : "Unexpected term");
-    }
-
     /// @param digits with a sign, if it has one
-    private AttributeValue number(String digits) {
+    private AttributeValue number(StatementToken token, String digits) {
         if (!NumberLiteral.isReadable(digits)) {
-            throw StatementLexer.malformed("");
+            throw errors.malformed(token, "", "a number's magnitude is from 1e-130 to below 1e126");
         }
         try {
             return AttributeValue.of(Decimal.parse(digits));
         } catch (InvalidArgumentException e) {
-            throw new InvalidArgumentException(e.getMessage() + " under " + place());
+            throw errors.at(token, e.getMessage() + " under " + place());
         }
     }
 
@@ -283,10 +326,13 @@ final class StatementReader {
         return "root" + String.join("", trail);
     }
 
-    private AttributeValue parameter() {
+    private AttributeValue parameter(StatementToken token) {
         if (parametersUsed >= parameters.size()) {
-            throw new InvalidArgumentException(
-                    "Number of parameters in request and statement don't match.");
+            throw errors.at(
+                    token,
+                    "Number of parameters in request and statement don't match.",
+                    "parameter %d has no value; pass one (kvasir sql --param), or write it in place of ?"
+                            .formatted(parametersUsed + 1));
         }
         return parameters.get(parametersUsed++);
     }
@@ -299,16 +345,13 @@ final class StatementReader {
             return new AttributeValue.ListValue(list());
         }
         if (opening.isSign("<<")) {
-            return set();
+            return set(opening);
         }
         if (opening.isSign("{")) {
             return new AttributeValue.MapValue(entries(true));
         }
-        boolean isSigned = opening.isSign("-") || opening.isSign("+");
-        if (isSigned && peek().kind() == Kind.NUMBER) {
-            return number(opening.text() + next().text());
-        }
-        throw StatementLexer.malformed("Unexpected term");
+        StatementToken digits = next();
+        return number(digits, opening.text() + digits.text());
     }
 
     private List<AttributeValue> list() {
@@ -325,16 +368,19 @@ final class StatementReader {
         return values;
     }
 
-    private AttributeValue set() {
+    private AttributeValue set(StatementToken opening) {
         if (take(">>")) {
-            throw new InvalidArgumentException("Empty bags are not supported");
+            throw errors.at(
+                    opening,
+                    "Empty bags are not supported",
+                    "a set cannot be empty; add an element, or leave the attribute out");
         }
         List<AttributeValue> values = new ArrayList<>();
         do {
             values.add(value());
         } while (take(","));
         expect(">>", "RIGHT_DOUBLE_ANGLE_BRACKET");
-        return set(values);
+        return checkedAt(opening, () -> set(values));
     }
 
     /// Parses the item of an INSERT. Each of its attributes is the root of a path.
@@ -343,7 +389,8 @@ final class StatementReader {
             return enclosed(this::item);
         }
         if (!take("{")) {
-            throw StatementLexer.malformed("Expected a tuple after VALUE");
+            throw errors.malformed(
+                    peek(), "Expected a tuple after VALUE", "an item is a map; " + Remedies.INSERT);
         }
         return entries(false);
     }
@@ -355,14 +402,22 @@ final class StatementReader {
         }
         do {
             if (peek().kind() != Kind.STRING) {
-                throw StatementLexer.malformed("Expected a string as the name of an attribute");
+                throw errors.malformed(
+                        peek(),
+                        "Expected a string as the name of an attribute",
+                        peek().isSign("}")
+                                ? "remove the comma before it"
+                                : "expected an attribute's name in single quotes, as in {'name': 1}");
             }
-            String name = next().text();
+            StatementToken key = next();
+            String name = key.text();
             expect(":", "COLON");
             trail.add(nested ? "." + name : "");
             if (entries.put(name, value()) != null) {
-                throw new InvalidArgumentException(
-                        "The attribute '" + name + "' is given more than once");
+                throw errors.at(
+                        key,
+                        "The attribute '" + name + "' is given more than once",
+                        "the map has this attribute already; remove one of them");
             }
             trail.removeLast();
         } while (take(","));
@@ -398,9 +453,12 @@ final class StatementReader {
     }
 
     void finish() {
-        take(";");
+        if (peek().isSign(";")) {
+            next();
+        }
         if (peek().kind() != Kind.END) {
-            throw StatementLexer.malformed("Unexpected token after expression");
+            tried(Remedies.END);
+            throw malformed("Unexpected token after expression");
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.kvasir.model.expression.partiql;
 
 import io.kvasir.model.Limits;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.Condition.Comparator;
 import io.kvasir.model.expression.Function;
@@ -22,11 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The parser of WHERE conditions. From lowest precedence: OR, AND, NOT, comparisons.
 final class WhereParser {
+    private static final String COMPARISON = "a comparison (=, <>, <, <=, >, >=, BETWEEN, IN, IS)";
+
     private final StatementReader reader;
+    private final StatementErrors errors;
     private final Consumer<Condition> check;
 
     /// @param check applied to each comparison and function call
-    WhereParser(StatementReader reader, Consumer<Condition> check) {
+    WhereParser(StatementReader reader, StatementErrors errors, Consumer<Condition> check) {
+        this.errors = errors;
         this.reader = reader;
         this.check = check;
     }
@@ -39,6 +42,7 @@ final class WhereParser {
         if (operand instanceof Truth(Condition condition)) {
             return condition;
         }
+        reader.tried(COMPARISON);
         throw reader.unexpected();
     }
 
@@ -60,6 +64,9 @@ final class WhereParser {
             java.util.function.Function<List<Condition>, Condition> join) {
         Operand first = term.get();
         if (!reader.peek().isKeyword(keyword)) {
+            if (first instanceof Truth) {
+                reader.tried(keyword);
+            }
             return first;
         }
         List<Condition> terms = new ArrayList<>(List.of(asCondition(first)));
@@ -78,11 +85,12 @@ final class WhereParser {
             return new Truth(new Condition.Not(term));
         }
         Operand left = operand();
+        StatementToken operator = reader.peek();
         boolean isCompared =
                 comparator() != null
                         || Stream.of("IS", "NOT", "BETWEEN", "IN")
                                 .anyMatch(reader.peek()::isKeyword);
-        return isCompared ? new Truth(simplified(checked(comparison(left)))) : left;
+        return isCompared ? new Truth(simplified(checked(operator, comparison(left)))) : left;
     }
 
     /// Rewrites a comparison to the form in which the planner recognizes key conditions.
@@ -102,9 +110,13 @@ final class WhereParser {
         };
     }
 
-    private Condition checked(Condition condition) {
-        check.accept(condition);
-        return condition;
+    private Condition checked(StatementToken token, Condition condition) {
+        return reader.checkedAt(
+                token,
+                () -> {
+                    check.accept(condition);
+                    return condition;
+                });
     }
 
     private Condition comparison(Operand left) {
@@ -148,12 +160,16 @@ final class WhereParser {
     }
 
     private Condition isType(Operand left) {
-        StatementToken token = reader.next();
+        StatementToken token = reader.peek();
         @Nullable List<String> types =
                 token.isKeyword("NULL") ? List.of("NULL") : Keywords.attributeTypes(token);
         if (types == null) {
-            throw StatementLexer.malformed("Expected type name");
+            throw errors.malformed(
+                    token,
+                    "Expected type name",
+                    "expected MISSING, NULL or a type such as STRING; compare values with =");
         }
+        reader.next();
         if (token.isKeyword("DOUBLE")) {
             reader.takeKeyword("PRECISION");
         } else if (token.isKeyword("CHARACTER")) {
@@ -185,6 +201,7 @@ final class WhereParser {
     }
 
     private List<Operand> candidates() {
+        StatementToken opening = reader.peek();
         List<Operand> candidates = new ArrayList<>();
         boolean isBracket = reader.take("[");
         if (!isBracket) {
@@ -195,9 +212,12 @@ final class WhereParser {
         } while (reader.take(","));
         reader.expect(isBracket ? "]" : ")", isBracket ? "RIGHT_BRACKET" : "RIGHT_PAREN");
         if (candidates.size() > Limits.IN_OPERANDS_MAX) {
-            throw new InvalidArgumentException(
+            throw errors.at(
+                    opening,
                     "The IN operator is provided with too many operands; number of operands: "
-                            + candidates.size());
+                            + candidates.size(),
+                    "IN has %d values; use at most %d"
+                            .formatted(candidates.size(), Limits.IN_OPERANDS_MAX));
         }
         return candidates;
     }
@@ -212,8 +232,9 @@ final class WhereParser {
             return inner;
         }
         if (reader.isAtCall()) {
+            StatementToken name = reader.peek();
             FunctionCall call = call();
-            Condition test = checked(new Condition.Test(call));
+            Condition test = checked(name, new Condition.Test(call));
             return call.function() == Function.SIZE ? call : new Truth(test);
         }
         return new PathOperand(reader.path());
@@ -244,8 +265,10 @@ final class WhereParser {
             case "contains" -> Function.CONTAINS;
             case "size" -> Function.SIZE;
             default ->
-                    throw new InvalidArgumentException(
-                            "Unrecognized function: " + name + " at " + reader.position(token));
+                    throw errors.at(
+                            token,
+                            "Unrecognized function: " + name + " at " + errors.position(token),
+                            "the functions of WHERE are attribute_exists, attribute_not_exists, attribute_type, begins_with, contains and size");
         };
     }
 }
