@@ -67,6 +67,7 @@ public final class OperationPrinter {
                 .put("subject", operation.getSubject())
                 .put("goal", operation.getGoal())
                 .put("step", operation.getStep())
+                .putUnlessEmpty("reason", operation.getReason())
                 .put("ended", operation.getEnded())
                 .put("begunAtMs", operation.getBegunAtMs())
                 .putIf(operation.getEnded(), "endedAtMs", operation.getEndedAtMs())

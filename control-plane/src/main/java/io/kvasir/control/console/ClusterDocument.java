@@ -174,6 +174,8 @@ record ClusterDocument(
                 .put("subject", each.subject())
                 .put("goal", each.goal())
                 .put("step", each.step())
+                .putUnlessEmpty("reason", each.reason())
+                .putIf(each.isInherited(), "inherited", true)
                 .put("begunAt", each.begunAt().toEpochMilli())
                 .putIfPresent("endedAt", each.endedAt().map(Instant::toEpochMilli))
                 .put("bytesDone", each.bytesDone())

@@ -11,6 +11,8 @@ import java.util.Optional;
 /// @param step the current step, or what it waits for
 /// @param begunAt when it was requested or first seen
 /// @param bytesDone,bytesTotal copy progress; 0 if nothing is copied or it is unknown
+/// @param reason why it was begun, or on whose request; empty if that is unknown
+/// @param isInherited whether an earlier leader may have begun it, and so before `begunAt`
 public record ClusterOperation(
         Kind kind,
         String subject,
@@ -20,7 +22,34 @@ public record ClusterOperation(
         Optional<Instant> endedAt,
         long bytesDone,
         long bytesTotal,
-        Ending ending) {
+        Ending ending,
+        String reason,
+        boolean isInherited) {
+    /// An operation whose reason is unknown so far.
+    public ClusterOperation(
+            Kind kind,
+            String subject,
+            String goal,
+            String step,
+            Instant begunAt,
+            Optional<Instant> endedAt,
+            long bytesDone,
+            long bytesTotal,
+            Ending ending) {
+        this(
+                kind,
+                subject,
+                goal,
+                step,
+                begunAt,
+                endedAt,
+                bytesDone,
+                bytesTotal,
+                ending,
+                "",
+                /* isInherited= */ false);
+    }
+
     /// An operation that is only reported, and not followed to its end.
     public ClusterOperation(
             Kind kind,
@@ -78,9 +107,23 @@ public record ClusterOperation(
         return (long) ((double) left / bytesDone * passed);
     }
 
-    ClusterOperation begun(Instant at) {
+    ClusterOperation because(String why) {
+        return begun(begunAt, why, isInherited);
+    }
+
+    ClusterOperation begun(Instant at, String why, boolean inherited) {
         return new ClusterOperation(
-                kind, subject, goal, step, at, endedAt, bytesDone, bytesTotal, ending);
+                kind,
+                subject,
+                goal,
+                step,
+                at,
+                endedAt,
+                bytesDone,
+                bytesTotal,
+                ending,
+                why,
+                inherited);
     }
 
     ClusterOperation ended(Instant at, boolean isGivenUp) {
@@ -93,6 +136,8 @@ public record ClusterOperation(
                 Optional.of(at),
                 isGivenUp ? bytesDone : bytesTotal,
                 bytesTotal,
-                ending);
+                ending,
+                reason,
+                isInherited);
     }
 }

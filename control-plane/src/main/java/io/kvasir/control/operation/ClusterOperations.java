@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// A scan that derives the running operations from a cluster snapshot, except for `ReplicaChanges`.
@@ -27,15 +28,24 @@ public final class ClusterOperations {
 
     private final ClusterSnapshot snapshot;
     private final Instant now;
+    private final Set<ClusterOperation.Key> running;
     private final List<ClusterOperation> found = new ArrayList<>();
 
-    private ClusterOperations(ClusterSnapshot snapshot, Instant now) {
+    private ClusterOperations(
+            ClusterSnapshot snapshot, Instant now, Set<ClusterOperation.Key> running) {
+        this.running = running;
         this.snapshot = snapshot;
         this.now = now;
     }
 
     public static List<ClusterOperation> of(ClusterSnapshot snapshot, Instant now) {
-        ClusterOperations operations = new ClusterOperations(snapshot, now);
+        return of(snapshot, now, Set.of());
+    }
+
+    /// @param running the operations that were running at the last scan
+    static List<ClusterOperation> of(
+            ClusterSnapshot snapshot, Instant now, Set<ClusterOperation.Key> running) {
+        ClusterOperations operations = new ClusterOperations(snapshot, now, running);
         snapshot.state().splits().values().forEach(operations::split);
         snapshot.state()
                 .merges()
@@ -51,20 +61,29 @@ public final class ClusterOperations {
     /// The status of a split, from the request until the child serves.
     public static ClusterOperation of(ClusterSnapshot snapshot, SplitEntry split) {
         return new ClusterOperation(
-                Kind.SPLIT,
-                split.parent().toString(),
-                split.child() + " takes over a part of its keys",
-                step(snapshot, split),
-                split.orderedAt(),
-                Optional.empty(),
-                0,
-                0,
-                created(split.child()));
+                        Kind.SPLIT,
+                        split.parent().toString(),
+                        splitGoal(split.child()),
+                        step(snapshot, split),
+                        split.orderedAt(),
+                        Optional.empty(),
+                        0,
+                        0,
+                        created(split.child()))
+                .because(split.reason());
     }
 
     /// The status of a merge, from the request until it ends.
     public static ClusterOperation of(ClusterSnapshot snapshot, MergeEntry merge) {
         return MergeProgress.operation(snapshot, merge);
+    }
+
+    private static String splitGoal(PartitionId child) {
+        return child + " takes over a part of its keys";
+    }
+
+    static String leaderGoal(NodeId node) {
+        return "node " + node + " leads";
     }
 
     private void split(SplitEntry split) {
@@ -105,22 +124,30 @@ public final class ClusterOperations {
         if (preferred.isPresent() && !preferred.get().equals(group.get().leader())) {
             found.add(
                     new ClusterOperation(
-                            Kind.LEADER,
-                            entry.id().toString(),
-                            "node " + preferred.get() + " leads",
-                            "node " + group.get().leader() + " will transfer leadership",
-                            now,
-                            Optional.empty(),
-                            0,
-                            0,
-                            later -> transferred(later, entry.id(), preferred.get())));
+                                    Kind.LEADER,
+                                    entry.id().toString(),
+                                    leaderGoal(preferred.get()),
+                                    "node " + group.get().leader() + " will transfer leadership",
+                                    now,
+                                    Optional.empty(),
+                                    0,
+                                    0,
+                                    later -> transferred(later, entry.id(), preferred.get()))
+                            .because("it is the preferred leader"));
         }
     }
 
+    /// A split runs until its child has a leader. A child without one continues only a split that
+    /// was running: it may also have lost its leader, or not yet have reported to a new control
+    /// plane.
     private void child(PartitionEntry entry) {
         boolean young =
                 entry.origin().isPresent()
-                        && !entry.isReplacing()
+                        && running.contains(
+                                new ClusterOperation.Key(
+                                        Kind.SPLIT,
+                                        entry.origin().get().parent().toString(),
+                                        splitGoal(entry.id())))
                         && entry.rangeSince().plus(CHILD_WATCHED).isAfter(now)
                         && snapshot.observed().group(entry.id()).isEmpty();
         if (young) {
@@ -128,7 +155,7 @@ public final class ClusterOperations {
                     new ClusterOperation(
                             Kind.SPLIT,
                             entry.origin().get().parent().toString(),
-                            entry.id() + " takes over a part of its keys",
+                            splitGoal(entry.id()),
                             entry.id() + " has yet to elect a leader",
                             entry.rangeSince(),
                             Optional.empty(),

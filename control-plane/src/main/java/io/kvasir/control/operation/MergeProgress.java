@@ -24,15 +24,18 @@ final class MergeProgress {
                         .map(ReplicaLoad::copiedBytes)
                         .orElse(0L);
         return new ClusterOperation(
-                Kind.MERGE,
-                merge.left().toString(),
-                "absorbs " + merge.right(),
-                step(snapshot, merge, merged),
-                merge.orderedAt(),
-                Optional.empty(),
-                merged,
-                merged == 0 ? 0 : Math.max(merged, snapshot.storedBytes(merge.right())),
-                later -> Ending.Outcome.doneIf(later.state().partition(merge.right()).isEmpty()));
+                        Kind.MERGE,
+                        merge.left().toString(),
+                        "absorbs " + merge.right(),
+                        step(snapshot, merge, merged),
+                        merge.orderedAt(),
+                        Optional.empty(),
+                        merged,
+                        merged == 0 ? 0 : Math.max(merged, snapshot.storedBytes(merge.right())),
+                        later ->
+                                Ending.Outcome.doneIf(
+                                        later.state().partition(merge.right()).isEmpty()))
+                .because(merge.reason());
     }
 
     private static String step(ClusterSnapshot snapshot, MergeEntry merge, long mergedBytes) {

@@ -1,5 +1,6 @@
 package io.kvasir.control.operation;
 
+import io.kvasir.control.operation.ClusterOperation.Kind;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -26,28 +27,50 @@ public record OperationHistory(
         ended = List.copyOf(ended);
     }
 
+    /// The history of a member that has lost the leadership, and will not see its operations end.
+    public OperationHistory withoutRunning() {
+        return new OperationHistory(new LinkedHashMap<>(), ended);
+    }
+
     /// The history after a snapshot.
     ///
     /// @param factor the replication factor
-    public OperationHistory observed(ClusterSnapshot snapshot, int factor, Instant at) {
-        List<ClusterOperation> now = new ArrayList<>(ClusterOperations.of(snapshot, at));
+    public OperationHistory observed(
+            ClusterSnapshot snapshot, int factor, OperationReasons reasons, Instant at) {
+        List<ClusterOperation> now =
+                new ArrayList<>(ClusterOperations.of(snapshot, at, running.keySet()));
         now.addAll(new ReplicaChanges(snapshot, factor, at).running(running.values()));
+        now.replaceAll(each ->
+                running.containsKey(each.key()) ? each : firstSeen(each, snapshot, reasons, at));
         return observed(now, at, snapshot);
     }
 
-    /// Returns the history in which the operations `now` are running. A split that had ended can
-    /// appear again if its child loses its first leader. It is then removed from the ended
-    /// operations, so that it is listed only once.
+    /// The state has the start and the reason of splits and merges only. Any other operation that a
+    /// new leader finds, and has not begun itself, may have run for hours.
+    private static ClusterOperation firstSeen(
+            ClusterOperation found,
+            ClusterSnapshot snapshot,
+            OperationReasons reasons,
+            Instant at) {
+        if (found.kind() == Kind.SPLIT || found.kind() == Kind.MERGE) {
+            return found;
+        }
+        boolean isLeaderNew =
+                snapshot.observed().isRecent(snapshot.nowNanos(), snapshot.silenceMax());
+        return reasons.of(found, at)
+                .map(found::because)
+                .orElseGet(() -> found.begun(at, found.reason(), isLeaderNew));
+    }
+
+    /// Returns the history in which the operations `now` are running.
     OperationHistory observed(List<ClusterOperation> now, Instant at, ClusterSnapshot snapshot) {
         SequencedMap<ClusterOperation.Key, ClusterOperation> next = new LinkedHashMap<>();
         Deque<ClusterOperation> over = new ArrayDeque<>(ended);
         for (ClusterOperation operation : now) {
-            ClusterOperation before = running.get(operation.key());
-            Instant begun = before == null ? operation.begunAt() : before.begunAt();
-            next.put(operation.key(), operation.begun(begun));
-            if (operation.kind() == ClusterOperation.Kind.SPLIT) {
-                over.removeIf(each -> each.key().equals(operation.key()));
-            }
+            ClusterOperation first = running.getOrDefault(operation.key(), operation);
+            next.put(
+                    operation.key(),
+                    operation.begun(first.begunAt(), first.reason(), first.isInherited()));
         }
         for (ClusterOperation operation : running.values()) {
             if (!next.containsKey(operation.key())) {

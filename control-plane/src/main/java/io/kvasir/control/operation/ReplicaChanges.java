@@ -9,6 +9,7 @@ import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.v1.MachineStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// A scan for the running moves, repairs and drains. A move or repair begins when a group's members
 /// differ from the assigned replicas, and runs until `factor` replicas vote and no other is left.
 record ReplicaChanges(ClusterSnapshot snapshot, int factor, Instant now) {
+    static final String DRAIN_GOAL = "holds nothing";
+
+    static String goal(List<ReplicaId> replicas) {
+        return "replicas on " + replicas.stream().map(ReplicaId::node).toList();
+    }
+
     /// @param before the operations that were running at the last scan
     List<ClusterOperation> running(Collection<ClusterOperation> before) {
         Map<PartitionId, ClusterOperation> known = new HashMap<>();
@@ -92,8 +99,7 @@ record ReplicaChanges(ClusterSnapshot snapshot, int factor, Instant now) {
                         new ClusterOperation(
                                 kind,
                                 entry.id().toString(),
-                                "replicas on "
-                                        + entry.replicas().stream().map(ReplicaId::node).toList(),
+                                goal(entry.replicas()),
                                 step,
                                 now,
                                 Optional.empty(),
@@ -149,20 +155,29 @@ record ReplicaChanges(ClusterSnapshot snapshot, int factor, Instant now) {
         }
         return Optional.of(
                 new ClusterOperation(
-                        Kind.DRAIN,
-                        node.toString(),
-                        "holds nothing",
-                        Plural.of(held, "replica remains", "replicas remain")
-                                + ", "
-                                + assigned
-                                + " not yet scheduled to move",
-                        now,
-                        Optional.empty(),
-                        0,
-                        0,
-                        later ->
-                                Ending.Outcome.doneIf(
-                                        later.state().draining().contains(node)
-                                                || later.state().node(node).isEmpty())));
+                                Kind.DRAIN,
+                                node.toString(),
+                                DRAIN_GOAL,
+                                Plural.of(held, "replica remains", "replicas remain")
+                                        + ", "
+                                        + assigned
+                                        + " not yet scheduled to move",
+                                now,
+                                Optional.empty(),
+                                0,
+                                0,
+                                later ->
+                                        Ending.Outcome.doneIf(
+                                                later.state().draining().contains(node)
+                                                        || later.state().node(node).isEmpty()))
+                        .because(isLeaving(node) ? "its machine is leaving the cluster" : ""));
+    }
+
+    private boolean isLeaving(NodeId node) {
+        return snapshot.state()
+                .registry()
+                .machine(node.value())
+                .filter(machine -> machine.getState() != MachineStatus.State.ACTIVE)
+                .isPresent();
     }
 }

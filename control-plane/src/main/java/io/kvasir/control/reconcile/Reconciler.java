@@ -4,6 +4,7 @@ import io.kvasir.control.log.CommandLog;
 import io.kvasir.control.log.CommandResult;
 import io.kvasir.control.observed.SlowNodes.Outlier;
 import io.kvasir.control.operation.OperationHistory;
+import io.kvasir.control.operation.OperationReasons;
 import io.kvasir.control.placement.Planner;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
@@ -72,6 +73,7 @@ public final class Reconciler implements AutoCloseable {
     private final InstantSource clock;
     private final Timers timers;
     private final LostRules lostRules = new LostRules();
+    private final OperationReasons reasons = new OperationReasons();
     private final Runnable stop;
     private volatile Plan lastPlan = Plan.EMPTY;
     private volatile OperationHistory operations = OperationHistory.EMPTY;
@@ -123,6 +125,7 @@ public final class Reconciler implements AutoCloseable {
                     roundOrReport();
                 } else {
                     lastPlan = Plan.EMPTY;
+                    operations = operations.withoutRunning();
                 }
                 timers.sleep(isStarting() ? STARTUP_PERIOD : rest(planning));
             }
@@ -153,7 +156,15 @@ public final class Reconciler implements AutoCloseable {
 
     private OperationHistory operationsIn(ClusterSnapshot snapshot) {
         return operations.observed(
-                snapshot, limits().replicationFactor(snapshot.state()), clock.instant());
+                snapshot, limits().replicationFactor(snapshot.state()), reasons, clock.instant());
+    }
+
+    /// Logs why a command is about to be submitted, and keeps that for the operation that it
+    /// begins.
+    public void announce(Command command, String reason) {
+        LOG.info("{}: {}", command.getClass().getSimpleName(), reason);
+        LOG.debug("{}", command);
+        reasons.record(command, reason, clock.instant());
     }
 
     private void judgeNodes() {
@@ -203,8 +214,7 @@ public final class Reconciler implements AutoCloseable {
         Plan plan = Planner.plan(snapshot, limits(), random);
         planning = Duration.ofNanos(cluster.nowNanos() - begun);
         for (PlannedCommand action : plan.actions()) {
-            LOG.info("{}: {}", action.command().getClass().getSimpleName(), action.reason());
-            LOG.debug("{}", action.command());
+            announce(action.command(), action.reason());
             results.add(commands.submit(action.command()));
         }
         lastPlan = plan;

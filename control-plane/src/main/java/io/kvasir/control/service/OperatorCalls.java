@@ -23,6 +23,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
@@ -97,7 +98,7 @@ public final class OperatorCalls {
                                         ? Optional.empty()
                                         : Optional.of(ItemCodec.fromWire(request.getAt())),
                                 /* byLoad= */ true,
-                                "requested by an operator",
+                                reason(request.getRequester()),
                                 clock.instant()));
         if (reply instanceof Reply.OfSplit(SplitEntry split)) {
             return response(ClusterOperations.of(cluster.snapshot(), split));
@@ -129,12 +130,24 @@ public final class OperatorCalls {
                                 left.id(),
                                 right.id(),
                                 limits.mergeBytesMax(),
-                                "requested by an operator",
+                                reason(request.getRequester()),
                                 clock.instant()));
         if (reply instanceof Reply.OfMerge(MergeEntry merge)) {
             return response(ClusterOperations.of(cluster.snapshot(), merge));
         }
         throw new IllegalStateException("unexpected reply to a merge: " + reply);
+    }
+
+    private static String reason(String requester) {
+        return "requested by "
+                + (requester.isEmpty()
+                        ? "an operator"
+                        : ErrorText.line(ErrorText.value(requester)));
+    }
+
+    private void run(Command command, String reason) throws InterruptedException {
+        reconciler.announce(command, reason);
+        Calls.run(commands, gate, command);
     }
 
     private static void requireAtMost(String holder, long bytes, String settings, long limit) {
@@ -175,10 +188,9 @@ public final class OperatorCalls {
         }
         Optional<NodeId> preferred =
                 entry.preferredLeader().map(node -> node.equals(from) ? to.id() : node);
-        Calls.run(
-                commands,
-                gate,
-                new Command.ChangeReplicas(entry.id(), entry.replicas(), replicas, preferred));
+        run(
+                new Command.ChangeReplicas(entry.id(), entry.replicas(), replicas, preferred),
+                reason(request.getRequester()));
         return response(
                 operation(
                         ClusterOperation.Kind.MOVE,
@@ -238,7 +250,7 @@ public final class OperatorCalls {
         }
         ZoneCalls.requireLeaderZone(overview, to);
         boolean takenBack = LeaderBalance.isTakenBack(overview, partition, to);
-        Calls.run(commands, gate, new Command.PreferLeader(partition, to));
+        run(new Command.PreferLeader(partition, to), reason(request.getRequester()));
         List<PartitionId> ordered = transfersWith(partition);
         Optional<PartitionId> inReturn =
                 takenBack ? inReturn(overview, partition, to, ordered) : Optional.empty();
@@ -277,7 +289,7 @@ public final class OperatorCalls {
                 LeaderBalance.inReturn(overview, partition, to, ordered);
         if (other.isPresent()) {
             try {
-                Calls.run(commands, gate, other.get());
+                run(other.get(), "in exchange for " + partition);
             } catch (RequestFailedException e) {
                 LOG.info("No compensating leader transfer for {}: {}", partition, e.getMessage());
                 return Optional.empty();
@@ -292,7 +304,7 @@ public final class OperatorCalls {
         return response(
                 switch (request.getChange()) {
                     case DRAIN -> {
-                        Calls.run(commands, gate, new Command.MarkNode(node, true));
+                        run(new Command.MarkNode(node, true), reason(request.getRequester()));
                         yield operation(
                                 ClusterOperation.Kind.DRAIN,
                                 name,
@@ -427,6 +439,7 @@ public final class OperatorCalls {
                 .setSubject(operation.subject())
                 .setGoal(operation.goal())
                 .setStep(operation.step())
+                .setReason(operation.reason())
                 .setEnded(operation.endedAt().isPresent())
                 .setBegunAtMs(operation.begunAt().toEpochMilli())
                 .setEndedAtMs(operation.endedAt().map(at -> at.toEpochMilli()).orElse(0L))

@@ -2,6 +2,7 @@
 import { get } from './api.js';
 import { card, figure, grid, h, nodeLink, pill } from './dom.js';
 import { clock, millis, rate, words } from './format.js';
+import { summary } from './operations.js';
 import { joinSlowRequests } from './slow.js';
 import { isShown, systemSwitch } from './system.js';
 
@@ -46,7 +47,7 @@ export function activity(page, node) {
     const requests = joinSlowRequests(routers.flatMap((report) => report.slowRequests), found.slowRequests);
     slow.show(newest(requests.filter((each) => each.tables.some(isShown))));
     const work = operations.filter((each) => each.kind !== 'leader')
-      .map((each) => ({ at: each.endedAt ?? each.begunAt, kind: each.kind, text: `${each.subject}: ${each.goal} (${each.step})` }));
+      .map((each) => ({ at: each.endedAt ?? each.begunAt, kind: each.kind, text: summary(each) }));
     events.show(newest([...found.events.map((each) => (each.kind === 'silent' ? { ...each, kind: 'down' } : each)), ...work]));
   });
   return [card('Slow requests', systemSwitch(reload), slow), card('Events', null, events)];

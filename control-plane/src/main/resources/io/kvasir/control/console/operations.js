@@ -1,24 +1,27 @@
 /* The progress of the cluster's operations, of the routers' jobs, and of bulk jobs. */
 import { call, get } from './api.js';
 import { card, figure, grid, h, link, pill, progress, quiet } from './dom.js';
-import { bytes, count, moment, span, words } from './format.js';
+import { bytes, count, moment, reworded, span, words } from './format.js';
 
 const ROWS_MAX = 20;
 const BULK_KIND = 'bulk-operation';
 const KIND = ['Kind', (each) => h('span', { class: 'pill' }, each.kind)];
 const SUBJECT = ['Subject', (each) => h('p', {}, each.subject, each.goal && `: ${each.goal}`)];
+const REASON = ['Reason', (each) => h('p', {}, reworded(each.reason ?? '–'))];
 const RUNNING = [
   KIND,
   SUBJECT,
+  REASON,
   ['Step', (each) => h('p', {}, each.step)],
   ['Progress', (each) => Number.isFinite(each.fraction) && [progress(each), each.bytesTotal > 0 && quiet(`${bytes(each.bytesDone)} of ${bytes(each.bytesTotal)}`)]],
-  ['Duration', (each) => each.begunAt && span(each.now - each.begunAt)],
+  ['Duration', (each) => each.begunAt && duration(each)],
 ];
 const ENDED = [
   KIND,
   SUBJECT,
+  REASON,
   ['Result', (each) => each.step],
-  ['Duration', (each) => span(each.endedAt - each.begunAt)],
+  ['Duration', duration],
   ['Ended', (each) => `${span(each.now - each.endedAt)} ago`],
 ];
 const BULK = [
@@ -33,8 +36,17 @@ const BULK = [
 ];
 const isRunning = (job) => Number(job.endTimeMs) === 0;
 
+function duration({ begunAt, endedAt, now, inherited }) {
+  return `${inherited ? '≥ ' : ''}${span((endedAt ?? now) - begunAt)}`;
+}
+
+/* An operation of the cluster as one line. */
+export function summary({ subject, goal, step, reason }) {
+  return `${subject}: ${goal} (${step})${reason ? `. Reason: ${reworded(reason)}` : ''}`;
+}
+
 export function operationsPage(page) {
-  const ended = grid('ended', ENDED, 'None.', { rowsMax: ROWS_MAX });
+  const ended = grid('ended', ENDED, 'None under this leader of the control plane.', { rowsMax: ROWS_MAX });
   const bulk = grid('bulk', BULK, 'None.', { rowsMax: ROWS_MAX });
   page.onCluster(({ operations, at }) => ended.show(operations.filter((each) => each.endedAt).map((each) => ({ ...each, now: at }))));
   page.poll(5000, () => call('ListBulkOperations', {}), (found) => bulk.show(found.operations.sort((a, b) => isRunning(b) - isRunning(a)),

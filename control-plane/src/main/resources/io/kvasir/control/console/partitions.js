@@ -1,7 +1,8 @@
 /* The partitions, and the planner's reasons for leaving them as they are. */
 import { get } from './api.js';
 import { button, card, choice, dialog, facts, field, figure, fill, form, grid, h, input, nodeLink, pill, quiet, row, toast } from './dom.js';
-import { bytes, count, millis, plural, rate, reworded } from './format.js';
+import { bytes, clock, count, millis, plural, rate, reworded } from './format.js';
+import { summary } from './operations.js';
 import { tableNames } from './system.js';
 
 const LOADED_MAX = 200;
@@ -48,13 +49,15 @@ function roleOn(node, { leader, replicas }) {
 }
 
 async function explain(id) {
-  const [found] = (await get('partitions', { id })).partitions;
+  const [{ partitions: [found] }, { operations }] = await Promise.all([get('partitions', { id }), get('cluster')]);
   if (!found) throw new Error(`There is no partition ${id}.`);
+  const own = operations.filter((each) => `${each.subject} ${each.goal}`.split(' ').includes(found.id));
   dialog(`Partition ${found.id}`, [facts({
     Keys: h('code', {}, `${found.start || '(start)'} to ${found.end || '(end)'}`),
     Tables: found.tables.join(', ') || 'none',
     Size: bytes(found.storedBytes),
     Load: `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units`,
     Replicas: found.replicas.map((replica) => `${replica.node} (${replica.role})`).join(', '),
-  }), h('h3', {}, 'Planner decisions'), list(found.whyNot.map(reworded))]);
+  }), own.length > 0 && [h('h3', {}, 'Recent operations'), list(own.map((each) => `${clock(each.begunAt)} ${each.kind} ${summary(each)}`))],
+  h('h3', {}, 'Planner decisions'), list(found.whyNot.map(reworded))]);
 }

@@ -35,16 +35,14 @@ class OperationHistoryTest {
     }
 
     @Test
-    void aSplitWhoseChildLosesItsFirstLeaderIsStillOneOperation() {
+    void aFormerLeaderEndsNothingWhenItLeadsAgain() {
         OperationHistory history =
                 OperationHistory.EMPTY
                         .observed(List.of(operation(Kind.SPLIT)), BEGUN, CLUSTER)
-                        .observed(List.of(), BEGUN, CLUSTER)
-                        .observed(List.of(operation(Kind.SPLIT)), BEGUN, CLUSTER);
+                        .withoutRunning()
+                        .observed(List.of(), LATER, CLUSTER);
 
-        assertThat(history.running()).hasSize(1);
         assertThat(history.ended()).isEmpty();
-        assertThat(history.observed(List.of(), LATER, CLUSTER).ended()).hasSize(1);
     }
 
     @Test

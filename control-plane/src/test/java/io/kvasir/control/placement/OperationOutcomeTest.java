@@ -6,8 +6,13 @@ import io.kvasir.control.observed.Observed;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.operation.Ending;
 import io.kvasir.control.operation.OperationHistory;
+import io.kvasir.control.operation.OperationReasons;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
+import io.kvasir.control.state.PartitionEntry;
+import io.kvasir.model.Bytes;
+import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /// The operations that a sequence of reports shows.
 class OperationOutcomeTest {
     private final SmallCluster cluster = new SmallCluster();
+    private final OperationReasons reasons = new OperationReasons();
     private OperationHistory history = OperationHistory.EMPTY;
 
     @BeforeEach
@@ -129,6 +135,53 @@ class OperationOutcomeTest {
                 .containsOnly(Ending.Outcome.GIVEN_UP);
     }
 
+    @Test
+    void aFinishedSplitIsNotRepeatedWhenItsChildIsUnreported() {
+        PartitionEntry parent = cluster.first();
+        Instant now = cluster.snapshot().now();
+        Observed withoutChild = cluster.snapshot().observed();
+        cluster.submit(
+                new Command.SplitPartition(parent.id(), Optional.empty(), false, "size", now));
+        require("SPLIT: node n0 will split it");
+        cluster.submit(
+                new Command.FinishSplit(
+                        parent.id(),
+                        parent.epoch().next(),
+                        new KeyRange(Bytes.EMPTY, Bytes.ofHex("80")),
+                        now));
+        require(withoutChild, "SPLIT: p2 has yet to elect a leader");
+        require("SPLIT: done");
+        require(withoutChild, "SPLIT: done");
+        assertThat(history.ended().getFirst().reason()).isEqualTo("size");
+
+        history = OperationHistory.EMPTY;
+        require(withoutReports());
+        require();
+    }
+
+    @Test
+    void aRepairKeepsThePlannersReason() {
+        cluster.silence(2);
+        PlannedCommand repair = cluster.plan(64).actions().getFirst();
+        reasons.record(repair.command(), repair.reason(), cluster.snapshot().now());
+        cluster.submit(repair.command());
+        require("REPAIR: n3 is receiving a snapshot");
+        cluster.members(0, 1, 3);
+        require("REPAIR: done");
+
+        assertThat(history.ended().getFirst().reason()).contains("n2").isEqualTo(repair.reason());
+        assertThat(history.ended().getFirst().isInherited()).isFalse();
+    }
+
+    @Test
+    void aNewLeaderDoesNotKnowWhenADrainBegan() {
+        cluster.submit(new Command.MarkNode(cluster.node(2), true));
+        require(withoutReports(), "DRAIN: 1 replica remains, 1 not yet scheduled to move");
+        require("DRAIN: 1 replica remains, 1 not yet scheduled to move");
+
+        assertThat(history.running().firstEntry().getValue().isInherited()).isTrue();
+    }
+
     private Observed withoutReports() {
         return Observed.since(cluster.snapshot().nowNanos());
     }
@@ -142,7 +195,7 @@ class OperationOutcomeTest {
         var snapshot =
                 new ClusterSnapshot(
                         now.state(), reports, now.nowNanos(), now.silenceMax(), now.now());
-        history = history.observed(snapshot, now.state().replicationFactor(), now.now());
+        history = history.observed(snapshot, now.state().replicationFactor(), reasons, now.now());
         assertThat(Stream.concat(history.running().values().stream(), history.ended().stream()))
                 .map(each -> each.kind() + ": " + each.step())
                 .containsExactly(listed);

@@ -126,6 +126,11 @@ public final class RequestGuard implements Guard {
         return new Caller(accessKeyId, origin.operation(), deadline, this);
     }
 
+    /// Empty if the caller is not a known user.
+    public String userName() {
+        return user.map(User::name).orElse("");
+    }
+
     /// Returns the caller as a job stores it. [AccessControl#resume] restores the caller from that.
     BulkOwner owner() {
         return BulkOwner.newBuilder()
@@ -146,10 +151,7 @@ public final class RequestGuard implements Guard {
     /// Returns the caller as a join token records it. The control plane uses that to end the token
     /// when the caller's credentials end.
     public TokenCreator tokenCreator() {
-        var creator =
-                TokenCreator.newBuilder()
-                        .setUser(user.map(User::name).orElse(""))
-                        .setAccessKeyId(accessKeyId);
+        var creator = TokenCreator.newBuilder().setUser(userName()).setAccessKeyId(accessKeyId);
         if (session.isPresent()) {
             creator.setSessionClaims(session.get().claims())
                     .setSessionExpiresMs(session.get().expiry().toEpochMilli());

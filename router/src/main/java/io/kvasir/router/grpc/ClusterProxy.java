@@ -10,12 +10,15 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.WatchMapRequest;
+import io.kvasir.router.access.RequestGuard;
+import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.map.ClusterMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The `kvasir.v1.Cluster` service. It forwards requests to the control plane's leader, but serves
-/// the map from the router's cache, so direct clients put no load on the control plane.
+/// the map from the router's cache, so direct clients put no load on the control plane. It adds the
+/// caller's name to requests that begin an operation.
 public final class ClusterProxy implements BindableService {
     private static final int WATCHES_MAX = 1024;
 
@@ -32,14 +35,33 @@ public final class ClusterProxy implements BindableService {
     public ServerServiceDefinition bindService() {
         return new ServiceMethods(ClusterGrpc.getServiceDescriptor(), dispatcher)
                 .forwarded(ClusterGrpc.getDescribeClusterMethod(), core)
-                .forwarded(ClusterGrpc.getSplitPartitionMethod(), core)
-                .forwarded(ClusterGrpc.getMergePartitionsMethod(), core)
-                .forwarded(ClusterGrpc.getMovePartitionMethod(), core)
-                .forwarded(ClusterGrpc.getTransferLeaderMethod(), core)
-                .forwarded(ClusterGrpc.getChangeNodeMethod(), core)
+                .forwarded(
+                        ClusterGrpc.getSplitPartitionMethod(),
+                        core,
+                        (request, caller) -> request.toBuilder().setRequester(name(caller)).build())
+                .forwarded(
+                        ClusterGrpc.getMergePartitionsMethod(),
+                        core,
+                        (request, caller) -> request.toBuilder().setRequester(name(caller)).build())
+                .forwarded(
+                        ClusterGrpc.getMovePartitionMethod(),
+                        core,
+                        (request, caller) -> request.toBuilder().setRequester(name(caller)).build())
+                .forwarded(
+                        ClusterGrpc.getTransferLeaderMethod(),
+                        core,
+                        (request, caller) -> request.toBuilder().setRequester(name(caller)).build())
+                .forwarded(
+                        ClusterGrpc.getChangeNodeMethod(),
+                        core,
+                        (request, caller) -> request.toBuilder().setRequester(name(caller)).build())
                 .forwarded(ClusterGrpc.getListOperationsMethod(), core)
                 .streaming(ClusterGrpc.getWatchMapMethod(), this::watchMap)
                 .build();
+    }
+
+    private static String name(Caller caller) {
+        return caller.guard() instanceof RequestGuard guard ? guard.userName() : "";
     }
 
     private void watchMap(WatchMapRequest request, StreamObserver<MapUpdate> observer) {

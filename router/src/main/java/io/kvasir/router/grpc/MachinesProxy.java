@@ -21,16 +21,7 @@ public record MachinesProxy(RoutingCore core, CallDispatcher dispatcher)
         MachinesGrpc.getServiceDescriptor().getMethods().stream()
                 .filter(each -> !each.equals(create))
                 .forEach(each -> methods.forwarded(each, core));
-        return methods.async(
-                        create,
-                        (request, caller) ->
-                                core.controlPlane()
-                                        .call(
-                                                create,
-                                                withCreator(request, caller),
-                                                true,
-                                                caller.deadline()))
-                .build();
+        return methods.forwarded(create, core, MachinesProxy::withCreator).build();
     }
 
     private static CreateJoinTokenRequest withCreator(

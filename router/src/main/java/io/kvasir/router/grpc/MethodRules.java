@@ -90,6 +90,7 @@ final class MethodRules {
         addRegionLinks();
         addLinkedRegions();
         addCluster();
+        addOperations();
         addConfigChange(ConfigurationGrpc.getPutUsersMethod());
         addConfigChange(ConfigurationGrpc.getChangeSettingsMethod());
         addConfigChange(BackupAdminGrpc.getChangeBackupSetupMethod());
@@ -357,16 +358,28 @@ final class MethodRules {
                         Check.ONCE_AND_ITEMS, _ -> List.of(), (_, guard) -> guard.recheck(needed)));
     }
 
+    /// The service needs the caller's name, for the reason of the operation.
+    private void addOperations() {
+        for (MethodDescriptor<?, ?> method :
+                List.of(
+                        ClusterGrpc.getSplitPartitionMethod(),
+                        ClusterGrpc.getMergePartitionsMethod(),
+                        ClusterGrpc.getMovePartitionMethod(),
+                        ClusterGrpc.getTransferLeaderMethod(),
+                        ClusterGrpc.getChangeNodeMethod())) {
+            String action = Objects.requireNonNull(method.getBareMethodName());
+            add(
+                    method,
+                    Check.ONCE_AND_ITEMS,
+                    _ -> List.of(Permission.kvasir(action, Resource.ACCOUNT)));
+        }
+    }
+
     private void addCluster() {
         List<MethodDescriptor<?, ?>> methods =
                 List.of(
                         ClusterGrpc.getDescribeClusterMethod(),
                         ClusterGrpc.getListOperationsMethod(),
-                        ClusterGrpc.getSplitPartitionMethod(),
-                        ClusterGrpc.getMergePartitionsMethod(),
-                        ClusterGrpc.getMovePartitionMethod(),
-                        ClusterGrpc.getTransferLeaderMethod(),
-                        ClusterGrpc.getChangeNodeMethod(),
                         MachinesGrpc.getRemoveMachineMethod(),
                         MachinesGrpc.getRevokeJoinTokensMethod(),
                         MachinesGrpc.getSetSharedNamesMethod(),

@@ -50,11 +50,22 @@ final class ServiceMethods {
 
     /// Adds a method that the control plane's leader serves.
     <Q, R> ServiceMethods forwarded(MethodDescriptor<Q, R> method, RoutingCore core) {
+        return forwarded(method, core, (request, _) -> request);
+    }
+
+    /// @param completed adds what only the router knows to a request
+    <Q, R> ServiceMethods forwarded(
+            MethodDescriptor<Q, R> method, RoutingCore core, BiFunction<Q, Caller, Q> completed) {
         boolean write = AdminMethods.isWrite(method);
         return async(
                 method,
                 (request, caller) ->
-                        core.controlPlane().call(method, request, write, caller.deadline()));
+                        core.controlPlane()
+                                .call(
+                                        method,
+                                        completed.apply(request, caller),
+                                        write,
+                                        caller.deadline()));
     }
 
     /// Adds a method with a stream of responses, which bypasses the dispatcher.
