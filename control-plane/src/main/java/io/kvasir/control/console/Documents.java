@@ -157,7 +157,12 @@ public final class Documents {
     private Json build(CacheKey requested) {
         ClusterSnapshot snapshot = cluster.snapshot();
         return switch (requested.document()) {
-            case "heat" -> new HeatDocument(snapshot.state(), recorder.history().columns()).json();
+            case "heat" ->
+                    new HeatDocument(
+                                    new RangeTables(
+                                            snapshot.state().catalog(), recorder.history().busy()),
+                                    recorder.history().columns())
+                            .json();
             case "servers" ->
                     new ServersDocument(snapshot, gate.voters(), servers.all().toList()).json();
             case "tables" -> tables(snapshot).containing(requested.contains());
@@ -174,6 +179,9 @@ public final class Documents {
                                     snapshot,
                                     reconciler.limits(),
                                     reconciler.lastPlan(),
+                                    new RangeTables(
+                                            snapshot.state().catalog(),
+                                            cluster.consumed().busy(snapshot.nowNanos())),
                                     requested.query())
                             .json();
             default ->

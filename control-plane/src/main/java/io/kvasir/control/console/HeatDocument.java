@@ -1,7 +1,5 @@
 package io.kvasir.control.console;
 
-import io.kvasir.control.state.Catalog;
-import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.runtime.json.Json;
@@ -10,8 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// The heat map document: load over time for the current partitions, in key order.
-record HeatDocument(ClusterState state, List<HeatColumn> columns) {
-    private static final int TABLES_NAMED_MAX = 3;
+record HeatDocument(RangeTables tables, List<HeatColumn> columns) {
 
     Json json() {
         return Json.object()
@@ -24,7 +21,7 @@ record HeatDocument(ClusterState state, List<HeatColumn> columns) {
     }
 
     private List<Json> rows(List<HeatColumn.Row> rows) {
-        Catalog tables = state.catalog();
+
         List<Json> json = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
             HeatColumn.Row row = rows.get(i);
@@ -37,7 +34,7 @@ record HeatDocument(ClusterState state, List<HeatColumn> columns) {
                             .put("partitions", row.partitions())
                             .put("start", GlobalKey.shown(range.start()))
                             .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
-                            .put("tables", tables.namesIn(range, TABLES_NAMED_MAX)));
+                            .putAll(tables.json(range)));
         }
         return json;
     }

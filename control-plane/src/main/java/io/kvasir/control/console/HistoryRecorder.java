@@ -75,6 +75,7 @@ public final class HistoryRecorder implements AutoCloseable {
             }
             HeatColumn column = HeatColumn.of(snapshot);
             if (!column.rows().isEmpty()) {
+                history.addBusy(cluster.consumed().busy(now));
                 history.add(column);
                 recorded = true;
                 recordedNanos = now;

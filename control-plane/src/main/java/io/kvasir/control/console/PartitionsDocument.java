@@ -6,7 +6,6 @@ import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.reason.PlanExplainer;
-import io.kvasir.control.state.Catalog;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.key.GlobalKey;
@@ -23,8 +22,11 @@ import java.util.Optional;
 /// The partitions document: the busiest, largest or first partitions, or a single partition with
 /// the planner's full explanation.
 record PartitionsDocument(
-        ClusterSnapshot snapshot, PlacementLimits limits, Plan plan, Query query) {
-    private static final int TABLES_NAMED_MAX = 3;
+        ClusterSnapshot snapshot,
+        PlacementLimits limits,
+        Plan plan,
+        RangeTables tables,
+        Query query) {
 
     /// @param only a single partition's id; 0 lists partitions in the given order
     /// @param node lists only the partitions with a replica there; empty for all
@@ -45,14 +47,14 @@ record PartitionsDocument(
     private record PartitionRow(PartitionEntry entry, PartitionLoad load, long bytes) {}
 
     Json json() {
-        Catalog tables = snapshot.state().catalog();
+
         return Json.object()
                 .put(
                         "count",
                         snapshot.state().partitions().values().stream()
                                 .filter(query::selects)
                                 .count())
-                .put("partitions", Json.array(chosen(), each -> json(each, tables)));
+                .put("partitions", Json.array(chosen(), this::json));
     }
 
     private List<PartitionRow> chosen() {
@@ -91,7 +93,7 @@ record PartitionsDocument(
         return new PartitionRow(entry, snapshot.load(entry), snapshot.storedBytes(entry.id()));
     }
 
-    private Json json(PartitionRow each, Catalog tables) {
+    private Json json(PartitionRow each) {
         PartitionEntry entry = each.entry();
         KeyRange range = entry.range();
         Optional<NodeId> leader = snapshot.group(entry.id()).map(GroupReport::leader);
@@ -104,7 +106,7 @@ record PartitionsDocument(
                 .put("epoch", entry.epoch().value())
                 .put("start", GlobalKey.shown(range.start()))
                 .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
-                .put("tables", tables.namesIn(range, TABLES_NAMED_MAX))
+                .putAll(tables.json(range))
                 .put("storedBytes", each.bytes())
                 .put("readUnits", each.load().readUnits())
                 .put("writeUnits", each.load().writeUnits())

@@ -3,6 +3,7 @@ package io.kvasir.control.reconcile;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.KeyspaceUse;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,10 @@ public final class ConsumedUnits {
     /// Capacity units per second.
     public record Rates(double reads, double writes) {
         public static final Rates NONE = new Rates(0, 0);
+
+        private double units() {
+            return reads + writes;
+        }
     }
 
     private record Report(List<KeyspaceUse> uses, long atNanos) {}
@@ -23,6 +28,15 @@ public final class ConsumedUnits {
 
     public void record(NodeId node, List<KeyspaceUse> uses, long nowNanos) {
         reports.put(node, new Report(uses, nowNanos));
+    }
+
+    /// The ids of the keyspaces that consume capacity, the busiest first.
+    public List<Integer> busy(long nowNanos) {
+        return at(nowNanos).entrySet().stream()
+                .filter(each -> each.getValue().units() > 0)
+                .sorted(Comparator.comparingDouble(each -> -each.getValue().units()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// The sums over all nodes, by keyspace id.

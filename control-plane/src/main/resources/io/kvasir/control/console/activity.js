@@ -7,13 +7,16 @@ import { joinSlowRequests } from './slow.js';
 import { isShown, systemSwitch } from './system.js';
 
 const SHOWN_MAX = 30;
+/* One request in a minute must not look like none. */
+const rareRate = (value) => (value > 0 && value < 0.05 ? `${value.toPrecision(1)}/s` : rate(value));
 const LATENCY = [
   ['Operation', (each) => h('strong', {}, each.operation)],
-  figure('Requests', (each) => each.requests, rate),
+  figure('Requests', (each) => each.requests, rareRate),
   figure('p50', (each) => each.p50, millis),
   figure('p99', (each) => each.p99, millis),
-  figure('Throttled', (each) => each.throttled, rate),
-  figure('Server errors', (each) => each.failed, rate),
+  figure('Client errors', (each) => each.rejected, rareRate),
+  figure('Throttled', (each) => each.throttled, rareRate),
+  figure('Server errors', (each) => each.failed, rareRate),
 ];
 const SLOW = [
   ['Time', (each) => clock(each.at)],

@@ -93,7 +93,7 @@ function labelHeat(pen, heat, plot, { x, y, first, slots, styles }) {
   for (let row = 0; row < heat.rows.length; row += each) {
     const shown = heat.rows[row];
     const name = shown.partitions > 1 ? `${shown.first}+${shown.partitions - 1}` : shown.first;
-    let label = plot.left < 100 ? name : `${name}  ${tableNames(shown.tables)}`;
+    let label = plot.left < 100 ? name : `${name}  ${tableNames(shown)}`;
     while (pen.measureText(label).width > plot.left - 8) label = `${label.slice(0, -2)}…`;
     pen.fillText(label, 0, (y(row) + y(row + 1)) / 2);
   }
@@ -128,12 +128,16 @@ function readHeat() {
   let prefix = '';
   if (!at) {
     const hottest = heat.rows.map((_, row) => row).reduce((best, row) => (units(last, row) > units(last, best) ? row : best), 0);
+    if (units(last, hottest) === 0) {
+      tell('heat-text', `no load at ${clock(heat.times[last])}`);
+      return;
+    }
     at = { column: last, row: hottest };
     prefix = 'busiest now: ';
   }
   const row = heat.rows[at.row];
   const name = row.partitions > 1 ? `${row.first} and ${row.partitions - 1} after it` : row.first;
-  tell('heat-text', `${prefix}${name}${row.tables.length ? ` (${tableNames(row.tables)})` : ''}, ${clock(heat.times[at.column])}: ${count(heat.reads[at.column][at.row])} read and ${count(heat.writes[at.column][at.row])} write units a second`);
+  tell('heat-text', `${prefix}${name}${row.tables.length ? ` (${tableNames(row)})` : ''}, ${clock(heat.times[at.column])}: ${count(heat.reads[at.column][at.row])} read and ${count(heat.writes[at.column][at.row])} write units a second`);
 }
 
 function moveHeat(to) {

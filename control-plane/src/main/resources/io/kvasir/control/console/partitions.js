@@ -9,7 +9,7 @@ const LOADED_MAX = 200;
 const ROWS_MAX = 20;
 const COLUMNS = [
   ['Partition', ({ id }) => button(id, () => explain(id).catch((failure) => toast(failure.message)), { class: 'link', 'data-key': id, 'aria-haspopup': 'dialog' })],
-  ['Tables', (each) => h('p', {}, tableNames(each.tables))],
+  ['Tables', (each) => h('p', {}, tableNames(each))],
   ['Leader', (each) => nodeLink(each.leader) || pill('none')],
   ['Replicas', (each) => [each.replicas.map((replica) => `${replica.node} `), !each.settled && pill('changing')]],
   ['Notes', (each) => quiet(reworded(each.whyNot.join('; ')))],
@@ -54,7 +54,7 @@ async function explain(id) {
   const own = operations.filter((each) => `${each.subject} ${each.goal}`.split(' ').includes(found.id));
   dialog(`Partition ${found.id}`, [facts({
     Keys: h('code', {}, `${found.start || '(start)'} to ${found.end || '(end)'}`),
-    Tables: found.tables.join(', ') || 'none',
+    Tables: tableNames(found) || 'none',
     Size: bytes(found.storedBytes),
     Load: `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units`,
     Replicas: found.replicas.map((replica) => `${replica.node} (${replica.role})`).join(', '),

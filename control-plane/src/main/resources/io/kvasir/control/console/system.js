@@ -1,5 +1,6 @@
 /* The tables in which Kvasir keeps its own state. One switch shows or hides them on all pages. */
 import { h } from './dom.js';
+import { count } from './format.js';
 
 const SYSTEM_TABLES = ['kvasir.jobs', 'kvasir.groups'];
 export let showsSystemTables = false;
@@ -10,8 +11,9 @@ export const isSystem = (name) => SYSTEM_TABLES.includes(tableOf(name));
 export const isShown = (name) => showsSystemTables || !isSystem(name);
 
 /* The tables of a partition as text. One that holds only hidden tables must not look empty. */
-export function tableNames(names) {
-  return names.filter(isShown).join(', ') || (names.length > 0 ? 'system tables' : '');
+export function tableNames({ tables, moreTables }) {
+  const named = tables.filter(isShown).join(', ') || (tables.length > 0 ? 'system tables' : '');
+  return moreTables ? `${named} and ${count(moreTables)} more` : named;
 }
 
 export function systemSwitch(onChange) {

@@ -94,6 +94,7 @@ class ConsoleJsonTest {
                                                 snapshot,
                                                 limits,
                                                 PLAN,
+                                                names(snapshot),
                                                 new Query(Order.HEAT, 9, 0, ""))
                                         .json()
                                         .bytes(),
@@ -101,13 +102,14 @@ class ConsoleJsonTest {
                                                 snapshot,
                                                 limits,
                                                 PLAN,
+                                                names(snapshot),
                                                 new Query(Order.KEY, 9, 7, ""))
                                         .json()
                                         .bytes(),
-                                new HeatDocument(snapshot.state(), List.of(HeatColumn.of(snapshot)))
+                                new HeatDocument(names(snapshot), List.of(HeatColumn.of(snapshot)))
                                         .json()
                                         .bytes(),
-                                new HeatDocument(snapshot.state(), List.of()).json().bytes(),
+                                new HeatDocument(names(snapshot), List.of()).json().bytes(),
                                 ApiResponse.failed(404, "no \"such\" table").json())
                         .map(json -> new String(json.array(), UTF_8) + "\n")
                         .collect(Collectors.joining());
@@ -124,7 +126,11 @@ class ConsoleJsonTest {
         UnaryOperator<String> on =
                 node ->
                         new PartitionsDocument(
-                                        snapshot, limits, PLAN, new Query(Order.KEY, 1, 0, node))
+                                        snapshot,
+                                        limits,
+                                        PLAN,
+                                        names(snapshot),
+                                        new Query(Order.KEY, 1, 0, node))
                                 .json()
                                 .text();
 
@@ -164,6 +170,10 @@ class ConsoleJsonTest {
                         {"role":"router","id":"crashed","version":"","grpcAddress":"h:2","alive":false,"certificates":[]},
                         {"role":"router","id":"running","version":"","grpcAddress":"h:1","alive":true,"certificates":[]}]}
                         """);
+    }
+
+    private static RangeTables names(ClusterSnapshot snapshot) {
+        return new RangeTables(snapshot.state().catalog(), List.of());
     }
 
     private static ClusterDocument cluster(ClusterSnapshot snapshot, TablesDocument tables) {

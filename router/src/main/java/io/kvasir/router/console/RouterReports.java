@@ -1,6 +1,9 @@
 package io.kvasir.router.console;
 
 import io.kvasir.jobs.Job;
+import io.kvasir.jobs.bulk.BulkJobs;
+import io.kvasir.jobs.transfer.TransferRecords;
+import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.JobReport;
 import io.kvasir.proto.internal.v1.RouterReport;
@@ -19,6 +22,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -95,16 +99,30 @@ public final class RouterReports implements Supplier<RouterReport> {
         previous = current;
         previousNanos = nowNanos;
         traffic.forEach((table, counts) -> report.putTraffic(table, counts.build()));
-        for (Job job :
-                jobs.get().stream().filter(each -> each.total() > 0).limit(JOBS_MAX).toList()) {
-            JobReport.Builder shown =
-                    report.addJobsBuilder()
-                            .setKind(job.kind())
-                            .setId(job.id())
-                            .setFraction((double) job.done() / job.total());
-            job.timeLeft().ifPresent(left -> shown.setEtaMs(left.toMillis()));
-        }
+        jobs.get().stream()
+                .flatMap(job -> report(job).stream())
+                .limit(JOBS_MAX)
+                .forEach(report::addJobs);
         return report.build();
+    }
+
+    /// Empty unless the job is a bulk operation, an export or an import.
+    private static Optional<JobReport> report(Job job) {
+        return BulkJobs.tableOf(job)
+                .or(() -> Transfers.tableOf(job))
+                .map(table -> {
+                    JobReport.Builder shown =
+                            JobReport.newBuilder()
+                                    .setKind(job.kind())
+                                    .setId(TransferRecords.publicId(job))
+                                    .setTable(table)
+                                    .setFraction(
+                                            job.total() == 0
+                                                    ? 0
+                                                    : (double) job.done() / job.total());
+                    job.timeLeft().ifPresent(left -> shown.setEtaMs(left.toMillis()));
+                    return shown.build();
+                });
     }
 
     /// Returns what a meter is reported under: its table if it has one, and otherwise both the

@@ -219,4 +219,11 @@ public final class BulkJobs {
         return new RequestFailedException(
                 ErrorCode.OPERATION_NOT_FOUND, "Bulk operation not found: " + ErrorText.value(id));
     }
+
+    /// The table of a bulk operation; empty for a job of another kind.
+    public static Optional<String> tableOf(Job job) {
+        return job.kind().equals(KIND)
+                ? Optional.of(job.state(BulkState.parser()).getTable())
+                : Optional.empty();
+    }
 }

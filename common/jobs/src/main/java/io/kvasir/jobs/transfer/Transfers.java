@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongToIntFunction;
 
 /// The facade of exports and imports. Methods block, and throw `RequestFailedException` or
@@ -202,5 +203,16 @@ public final class Transfers {
             throw failure;
         }
         return (isDenied ? "S3AccessDenied: " : "S3Unavailable: ") + failure.getMessage();
+    }
+
+    /// The table of an export or import; empty for a job of another kind.
+    public static Optional<String> tableOf(Job job) {
+        return switch (job.kind()) {
+            case EXPORT, RANGED_EXPORT ->
+                    Optional.of(job.state(ExportState.parser()).getRequest().getTable());
+            case IMPORT ->
+                    Optional.of(job.state(ImportState.parser()).getRequest().getTable().getTable());
+            default -> Optional.empty();
+        };
     }
 }
