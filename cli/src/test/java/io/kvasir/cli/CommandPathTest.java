@@ -56,10 +56,7 @@ class CommandPathTest {
         assertThat(item.getSubcommands()).containsKeys("get", "put", "query");
     }
 
-    @ParameterizedTest
-    @CsvSource({"table ttl Music Until, expire", "table expire Music Until, expire"})
-    void standardAndReleasedNamesRunTheSameCommand(String line, String method) {
-        List<String> words = List.of(line.split(" ", -1));
+    @Test void thePathAndTheFullTreeRunTheSameCommand() { List<String> words = List.of("table", "ttl", "Music", "Until");
 
         for (CommandLine root : List.of(commandLineFor(words), ALL)) {
             CommandLine parsed =
@@ -67,7 +64,7 @@ class CommandPathTest {
 
             assertThat(parsed.getCommandSpec().userObject())
                     .isInstanceOfSatisfying(
-                            Method.class, found -> assertThat(found.getName()).isEqualTo(method));
+                            Method.class, found -> assertThat(found.getName()).isEqualTo("expire"));
         }
     }
 

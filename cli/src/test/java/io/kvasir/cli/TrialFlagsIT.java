@@ -98,7 +98,7 @@ class TrialFlagsIT {
             assertThat(up.out())
                     .contains("eu-west-1/node-2", "eu-west-1/router-2", "127.0.0.1:" + grpc)
                     .doesNotContain("control-plane-2", "node-3");
-            assertThat(KvasirProcess.ok("link", "status", dir).out()).contains("7");
+            assertThat(KvasirProcess.ok("link", "list", dir).out()).contains("7");
             eventually(() ->
                     assertThat(call("127.0.0.1", "one", "CreateTable", CREATE)).contains("Small"));
             assertPortsAndArchive("127.0.0.1");

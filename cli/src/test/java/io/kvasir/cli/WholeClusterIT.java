@@ -87,7 +87,7 @@ class WholeClusterIT {
     private static void expire(String endpoint) {
         assertThat(
                         KvasirProcess.ok(
-                                        "table", "expire", "Music", "Until", "--endpoint", endpoint)
+                                        "table", "ttl", "Music", "Until", "--endpoint", endpoint)
                                 .out())
                 .contains("Until");
         String due = "Until=" + (Instant.now().getEpochSecond() - 10);

@@ -124,15 +124,7 @@ class StartupCacheIT {
             assertThat(run(command)).contains(" -cp " + library + " ");
         }
         for (String command :
-                List.of(
-                        "bench",
-                        "verify",
-                        "demo",
-                        "tour",
-                        "--help",
-                        "help",
-                        "completion",
-                        "benhc")) {
+                List.of("bench", "verify", "demo", "--help", "help", "completion", "benhc")) {
             assertThat(run(command))
                     .contains(
                             " -cp %s:%s:%s:%s:%s "

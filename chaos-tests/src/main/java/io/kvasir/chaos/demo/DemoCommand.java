@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// The `demo` command, released as `tour`, which runs self-checking demos.
+/// The `demo` command, which runs self-checking demos.
 @Command(
         name = "demo",
-        aliases = "tour",
+        
         description = "Run a self-checking demo on a temporary cluster.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")

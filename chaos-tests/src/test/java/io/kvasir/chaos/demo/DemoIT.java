@@ -35,7 +35,7 @@ class DemoIT {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Screen screen =
                 Screen.plain(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
-        int status = Kvasir.run(screen, "tour", demo, size, "--json", "--dir=" + directory);
+        int status = Kvasir.run(screen, "demo", demo, size, "--json", "--dir=" + directory);
         assertThat(status).as("%s%n%s", out.toString(UTF_8), err.toString(UTF_8)).isZero();
         return out.toString(UTF_8);
     }

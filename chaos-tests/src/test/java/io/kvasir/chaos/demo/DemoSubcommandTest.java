@@ -18,11 +18,9 @@ class DemoSubcommandTest {
             new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
     private static final CommandLine KVASIR = Kvasir.commandLine(Screen.plain(NOWHERE, NOWHERE));
 
-    @ParameterizedTest
-    @ValueSource(strings = {"demo", "tour"})
-    void standardAndReleasedNamesRunTheSameCommand(String name) {
+    @Test void parsesADemo() {
         CommandLine parsed =
-                KVASIR.parseArgs(name, "import", "--records", "5").asCommandLineList().getLast();
+                KVASIR.parseArgs("demo", "import", "--records", "5").asCommandLineList().getLast();
 
         assertThat(parsed.getCommandSpec().userObject())
                 .isInstanceOfSatisfying(
@@ -32,7 +30,7 @@ class DemoSubcommandTest {
     @Test
     void isListedAmongTheBuiltInCommands() {
         assertThat(KVASIR.getSubcommands().keySet())
-                .containsSequence("export", "demo", "tour", "rehearse")
+                .containsSequence("export", "demo",  "rehearse")
                 .containsSubsequence("help", "verify");
     }
 }

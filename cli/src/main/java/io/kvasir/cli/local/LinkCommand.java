@@ -71,7 +71,7 @@ public final class LinkCommand {
 
     @Command(
             name = "list",
-            aliases = "status",
+            
             description = "Show the links.",
             mixinStandardHelpOptions = true)
     int list() {

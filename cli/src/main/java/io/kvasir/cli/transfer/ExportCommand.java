@@ -66,8 +66,6 @@ public final class ExportCommand implements Callable<Integer> {
     enum Format {
         DYNAMODB,
         PLAIN,
-        /// A released synonym of PLAIN.
-        AUTO,
         CSV,
         TSV
     }

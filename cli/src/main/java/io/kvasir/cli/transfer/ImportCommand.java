@@ -134,7 +134,7 @@ public final class ImportCommand implements Callable<Integer> {
     private int concurrency;
 
     @Option(
-            names = {"--retry-for", "--patience"},
+            names = "--retry-for",
             defaultValue = "120",
             paramLabel = "SECONDS",
             description = "How long to retry a failing write (default: 120).")
