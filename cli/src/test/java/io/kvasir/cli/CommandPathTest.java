@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
@@ -56,7 +55,9 @@ class CommandPathTest {
         assertThat(item.getSubcommands()).containsKeys("get", "put", "query");
     }
 
-    @Test void thePathAndTheFullTreeRunTheSameCommand() { List<String> words = List.of("table", "ttl", "Music", "Until");
+    @Test
+    void thePathAndTheFullTreeRunTheSameCommand() {
+        List<String> words = List.of("table", "ttl", "Music", "Until");
 
         for (CommandLine root : List.of(commandLineFor(words), ALL)) {
             CommandLine parsed =

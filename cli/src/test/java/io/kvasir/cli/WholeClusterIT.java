@@ -85,10 +85,7 @@ class WholeClusterIT {
     }
 
     private static void expire(String endpoint) {
-        assertThat(
-                        KvasirProcess.ok(
-                                        "table", "ttl", "Music", "Until", "--endpoint", endpoint)
-                                .out())
+        assertThat(KvasirProcess.ok("table", "ttl", "Music", "Until", "--endpoint", endpoint).out())
                 .contains("Until");
         String due = "Until=" + (Instant.now().getEpochSecond() - 10);
         KvasirProcess.ok(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// The public API as docs/JAVA.md defines it, as a list of signatures, and the comparison of two
 /// such lists.
@@ -28,6 +29,11 @@ final class PublicApi {
             Set.of(
                     "io.kvasir.client.mapping.MappingException",
                     "io.kvasir.model.error.InvalidArgumentException");
+
+    /// The servers' types that the client's types name. They, and members that name them, are not
+    /// part of the API.
+    static final Pattern SERVER_TYPE =
+            Pattern.compile("io\\.kvasir\\.model\\.table\\.(Table|SettingsHistory)\\b");
 
     private PublicApi() {}
 
@@ -50,7 +56,9 @@ final class PublicApi {
                 }
             }
         }
-        signatures.addAll(JavaSignatures.of(roots, PublicApi::isHandwritten));
+        signatures.addAll(JavaSignatures.of(roots, PublicApi::isFollowed));
+        // A method of the client that names a server's type stays, for `PublicApiTest` to reject.
+        signatures.removeIf(each -> !each.startsWith(CLIENT) && SERVER_TYPE.matcher(each).find());
         return signatures;
     }
 
@@ -82,7 +90,9 @@ final class PublicApi {
         return signature.substring(0, signature.indexOf(' '));
     }
 
-    private static boolean isHandwritten(Class<?> type) {
-        return type.getName().startsWith("io.kvasir.") && !type.getPackageName().equals(GENERATED);
+    private static boolean isFollowed(Class<?> type) {
+        return type.getName().startsWith("io.kvasir.")
+                && !type.getPackageName().equals(GENERATED)
+                && !SERVER_TYPE.matcher(type.getName()).lookingAt();
     }
 }

@@ -6,18 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// The comparison of this build's public API with the signatures of all releases.
+/// The comparison of this build's public API with the signatures of the last release.
 class PublicApiTest {
     private static final Pattern IMPORT =
             Pattern.compile("import (?:static )?(io\\.kvasir\\.[a-z0-9.]+[A-Z]\\w*)");
@@ -26,18 +22,11 @@ class PublicApiTest {
     private static final Path LISTS =
             Repository.ROOT.resolve("deploy/src/test/resources/released-api");
 
-    /// The signatures that cannot coexist with those of 0.3.0. Both releases have `Table.expiry()`,
-    /// which has one return type. For a `TtlStatus` to be an `ExpiryStatus`, that must be an
-    /// interface.
-    private static final Map<String, List<String>> UNAVOIDABLE =
-            Map.of(
-                    "0.3.0-SNAPSHOT",
-                    Stream.of(
-                                    "ExpiryStatus extends Enum<io.kvasir.model.table.ExpiryStatus>",
-                                    "ExpiryStatus is class",
-                                    "Table has expiry(): io.kvasir.model.table.ExpiryStatus")
-                            .map(each -> "removed or changed: io.kvasir.model.table." + each)
-                            .toList());
+    /// The members that the last release had deprecated, and that this one removes.
+    private static final List<String> REMOVED =
+            List.of(
+                    "TableChange has new(Optional<Capacity>, Optional<Boolean>, Optional<TableClass>, Optional<String>, SequencedMap<String, String>, List<String>)",
+                    "TableSettings has new(Capacity, boolean, TableClass, Optional<String>, SequencedMap<String, String>)");
 
     private static SortedSet<String> current;
 
@@ -46,38 +35,32 @@ class PublicApiTest {
         current = PublicApi.onClassPath();
     }
 
-    static List<String> releases() {
-        return Repository.files(".txt").stream()
-                .filter(file -> file.getParent().equals(LISTS))
-                .map(file -> file.getFileName().toString().replace(".txt", ""))
-                .toList();
-    }
+    @Test
+    void keepsTheSignaturesOfTheLastRelease() throws IOException {
+        Path list = LISTS.resolve(lastRelease() + ".txt");
+        assertThat(list).as("the list that .ci/released-api derives").isNotEmptyFile();
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void keepsEveryReleasedSignature(String release) throws IOException {
-        Set<String> released = new TreeSet<>(Files.readAllLines(LISTS.resolve(release + ".txt")));
-
-        assertThat(released).isNotEmpty();
-        assertThat(PublicApi.breaks(released, current))
-                .as("breaks of the public API: keep the released member, deprecated if need be")
-                .containsExactlyElementsOf(UNAVOIDABLE.getOrDefault(release, List.of()));
+        assertThat(PublicApi.breaks(new TreeSet<>(Files.readAllLines(list)), current))
+                .map(each -> each.replace("io.kvasir.model.table.", ""))
+                .as("breaks of the public API: deprecate a member for one release first")
+                .isEqualTo(REMOVED.stream().map(each -> "removed or changed: " + each).toList());
     }
 
     /// The commit of the version that is being released does not exist yet.
-    @Test
-    void hasAListForEveryEarlierRelease() {
+    private static String lastRelease() {
         String pom = Repository.text(Repository.ROOT.resolve("pom.xml"));
         String version = VERSION.matcher(pom).results().findFirst().orElseThrow().group(1);
-
-        assertThat(
-                        HEADING.matcher(Repository.text(Repository.ROOT.resolve("CHANGELOG.md")))
-                                .results())
+        return HEADING.matcher(Repository.text(Repository.ROOT.resolve("CHANGELOG.md")))
+                .results()
                 .map(heading -> heading.group(1))
-                .filteredOn(release -> !release.equals(version))
-                .as("releases in the changelog; derive a list with .ci/released-api")
-                .isNotEmpty()
-                .isSubsetOf(releases());
+                .filter(release -> !release.equals(version))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void theClientExposesNoTypeOfTheServers() {
+        assertThat(current).isNotEmpty().noneMatch(PublicApi.SERVER_TYPE.asPredicate());
     }
 
     @Test

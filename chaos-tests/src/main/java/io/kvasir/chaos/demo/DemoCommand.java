@@ -15,7 +15,6 @@ import picocli.CommandLine.Option;
 /// The `demo` command, which runs self-checking demos.
 @Command(
         name = "demo",
-        
         description = "Run a self-checking demo on a temporary cluster.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")

@@ -160,14 +160,14 @@ final class SimulatedRegion implements ReplicaTables {
         world.history.created(this);
         return store(
                 new Table(
-                        TABLE,
-                        keyspace.toString(),
-                        keyspace,
-                        KeySchema.of("key", KeyType.S),
-                        state,
-                        now(),
-                        TableChange.ofTimeToLive(TTL_ATTRIBUTE).appliedTo(settings),
-                        TtlStatus.ENABLED));
+                                TABLE,
+                                keyspace.toString(),
+                                keyspace,
+                                KeySchema.of("key", KeyType.S),
+                                state,
+                                now())
+                        .with(TableChange.ofTimeToLive(TTL_ATTRIBUTE).appliedTo(settings))
+                        .with(TtlStatus.ENABLED));
     }
 
     @Override

@@ -9,8 +9,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class DemoSubcommandTest {
@@ -18,7 +16,8 @@ class DemoSubcommandTest {
             new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
     private static final CommandLine KVASIR = Kvasir.commandLine(Screen.plain(NOWHERE, NOWHERE));
 
-    @Test void parsesADemo() {
+    @Test
+    void parsesADemo() {
         CommandLine parsed =
                 KVASIR.parseArgs("demo", "import", "--records", "5").asCommandLineList().getLast();
 
@@ -30,7 +29,7 @@ class DemoSubcommandTest {
     @Test
     void isListedAmongTheBuiltInCommands() {
         assertThat(KVASIR.getSubcommands().keySet())
-                .containsSequence("export", "demo",  "rehearse")
+                .containsSequence("export", "demo", "rehearse")
                 .containsSubsequence("help", "verify");
     }
 }

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 /// The `table recovery` command, which switches and shows point-in-time recovery.
 @Command(
         name = "recovery",
-        
         description = {
             "Enable, disable or show point-in-time recovery (PITR) for a table.",
             "Restore with `backup restore --table TABLE --at TIME`, or `restore items`."

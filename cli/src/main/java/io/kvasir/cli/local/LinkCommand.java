@@ -69,11 +69,7 @@ public final class LinkCommand {
         return list();
     }
 
-    @Command(
-            name = "list",
-            
-            description = "Show the links.",
-            mixinStandardHelpOptions = true)
+    @Command(name = "list", description = "Show the links.", mixinStandardHelpOptions = true)
     int list() {
         TextTable table = new TextTable(List.of("between", "and", "state", "one-way delay"));
         running().links().stream()

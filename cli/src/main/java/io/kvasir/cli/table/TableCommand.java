@@ -128,7 +128,6 @@ public final class TableCommand {
 
     @Command(
             name = "ttl",
-            
             description = {
                 "Enable or disable time to live (TTL) for a table.",
                 "An item expires at the time in its TTL attribute, and is deleted"

@@ -434,14 +434,15 @@ class SecuredRouterTest {
     void unreadablePolicyOfTableOutsideTheMapDenies() {
         shared.controlPlane.put(
                 new Table(
-                        new TableName("late"),
-                        "t9",
-                        KeyspaceId.ofCounter(9),
-                        TABLE.keySchema(),
-                        Table.State.ACTIVE,
-                        Instant.EPOCH,
-                        TableSettings.DEFAULT.withResourcePolicy(
-                                Optional.of(new ResourcePolicy("{}", "1")))));
+                                new TableName("late"),
+                                "t9",
+                                KeyspaceId.ofCounter(9),
+                                TABLE.keySchema(),
+                                Table.State.ACTIVE,
+                                Instant.EPOCH)
+                        .with(
+                                TableSettings.DEFAULT.withResourcePolicy(
+                                        Optional.of(new ResourcePolicy("{}", "1")))));
 
         assertThat(call(shared.as("root"), "DeleteTable", "table:'late'"))
                 .contains("explicit deny in a resource-based policy");

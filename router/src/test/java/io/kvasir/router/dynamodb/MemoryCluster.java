@@ -466,13 +466,13 @@ final class MemoryCluster implements DataPlane, TableAdmin {
             made++;
             Table table =
                     new Table(
-                            name,
-                            "00000000-0000-4000-8000-" + String.format("%012d", made),
-                            KeyspaceId.ofCounter(made),
-                            schema,
-                            Table.State.ACTIVE,
-                            Instant.ofEpochMilli(1_700_000_000_123L + made),
-                            settings);
+                                    name,
+                                    "00000000-0000-4000-8000-" + String.format("%012d", made),
+                                    KeyspaceId.ofCounter(made),
+                                    schema,
+                                    Table.State.ACTIVE,
+                                    Instant.ofEpochMilli(1_700_000_000_123L + made))
+                            .with(settings);
             List<IndexChange> made =
                     indexes.stream().<IndexChange>map(IndexChange.Create::new).toList();
             Table streaming =

@@ -190,17 +190,21 @@ final class SimulatedTable {
     /// The table as routers see it, with the rules that are in force.
     Table definition() {
         return new Table(
-                name,
-                name.value(),
-                keyspace,
-                KeySchema.of(COLLECTION, KeyType.S, NAME, KeyType.S),
-                Table.State.ACTIVE,
-                Instant.EPOCH,
-                TableSettingsBuilder.builder(TableSettings.DEFAULT)
-                        .timeToLiveAttribute(inForce.ttl().map(_ -> UNTIL))
-                        .build(),
-                inForce.ttl().isPresent() ? TtlStatus.ENABLED : TtlStatus.DISABLED,
-                inForce.indexes().stream().map(index -> index.in(Index.State.ACTIVE)).toList());
+                        name,
+                        name.value(),
+                        keyspace,
+                        KeySchema.of(COLLECTION, KeyType.S, NAME, KeyType.S),
+                        Table.State.ACTIVE,
+                        Instant.EPOCH)
+                .with(
+                        TableSettingsBuilder.builder(TableSettings.DEFAULT)
+                                .timeToLiveAttribute(inForce.ttl().map(_ -> UNTIL))
+                                .build())
+                .with(inForce.ttl().isPresent() ? TtlStatus.ENABLED : TtlStatus.DISABLED)
+                .with(
+                        inForce.indexes().stream()
+                                .map(index -> index.in(Index.State.ACTIVE))
+                                .toList());
     }
 
     /// The partition key of an item.

@@ -14,7 +14,6 @@ import java.util.Optional;
 /// @param streams its change streams, newest last; a disabled stream is listed while it is readable
 /// @param size reported only when a single table is described; empty if unknown
 @RecordBuilder
-@SuppressWarnings("deprecation") // Released members take an ExpiryStatus.
 public record Table(
         TableName name,
         String id,
@@ -35,86 +34,7 @@ public record Table(
         streams = List.copyOf(streams);
     }
 
-    /// Creates a table whose settings never changed.
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keySchema,
-            State state,
-            Instant createdAt,
-            TableSettings settings,
-            TtlStatus ttl,
-            List<Index> indexes,
-            List<ChangeStream> streams,
-            Optional<TableSize> size) {
-        this(
-                name,
-                id,
-                keyspace,
-                keySchema,
-                state,
-                createdAt,
-                settings,
-                ttl,
-                indexes,
-                streams,
-                size,
-                SettingsHistory.NONE,
-                ManagedState.NONE);
-    }
-
-    /// Creates a table without streams, of unknown size.
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keySchema,
-            State state,
-            Instant createdAt,
-            TableSettings settings,
-            TtlStatus ttl,
-            List<Index> indexes) {
-        this(
-                name,
-                id,
-                keyspace,
-                keySchema,
-                state,
-                createdAt,
-                settings,
-                ttl,
-                indexes,
-                List.of(),
-                Optional.empty());
-    }
-
-    /// Creates a table without indexes.
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keySchema,
-            State state,
-            Instant createdAt,
-            TableSettings settings,
-            TtlStatus ttl) {
-        this(name, id, keyspace, keySchema, state, createdAt, settings, ttl, List.of());
-    }
-
-    /// Creates a table with TTL disabled.
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keySchema,
-            State state,
-            Instant createdAt,
-            TableSettings settings) {
-        this(name, id, keyspace, keySchema, state, createdAt, settings, TtlStatus.DISABLED);
-    }
-
-    /// Creates a table with default settings.
+    /// Creates a table with default settings, and without indexes or streams.
     public Table(
             TableName name,
             String id,
@@ -122,74 +42,20 @@ public record Table(
             KeySchema keySchema,
             State state,
             Instant createdAt) {
-        this(name, id, keyspace, keySchema, state, createdAt, TableSettings.DEFAULT);
-    }
-
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keys,
-            State state,
-            Instant created,
-            TableSettings settings,
-            ExpiryStatus old) {
-        this(name, id, keyspace, keys, state, created, settings, ttl(old));
-    }
-
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keys,
-            State state,
-            Instant created,
-            TableSettings settings,
-            ExpiryStatus old,
-            List<Index> indexes) {
-        this(name, id, keyspace, keys, state, created, settings, ttl(old), indexes);
-    }
-
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keys,
-            State state,
-            Instant created,
-            TableSettings settings,
-            ExpiryStatus old,
-            List<Index> indexes,
-            List<ChangeStream> streams,
-            Optional<TableSize> size) {
-        this(name, id, keyspace, keys, state, created, settings, ttl(old), indexes, streams, size);
-    }
-
-    public Table(
-            TableName name,
-            String id,
-            KeyspaceId keyspace,
-            KeySchema keys,
-            State state,
-            Instant created,
-            TableSettings settings,
-            ExpiryStatus old,
-            List<Index> indexes,
-            List<ChangeStream> streams,
-            Optional<TableSize> size,
-            SettingsHistory history,
-            ManagedState managed) {
         this(
-                name, id, keyspace, keys, state, created, settings, ttl(old), indexes, streams,
-                size, history, managed);
-    }
-
-    public Table with(ExpiryStatus old) {
-        return withExpiry(ttl(old));
-    }
-
-    private static TtlStatus ttl(ExpiryStatus old) {
-        return (TtlStatus) old;
+                name,
+                id,
+                keyspace,
+                keySchema,
+                state,
+                createdAt,
+                TableSettings.DEFAULT,
+                TtlStatus.DISABLED,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                SettingsHistory.NONE,
+                ManagedState.NONE);
     }
 
     public Table in(State other) {

@@ -93,30 +93,6 @@ public record TableChange(
                 Optional.empty());
     }
 
-    /// The constructor of 0.1.0.
-    ///
-    /// @deprecated use a constructor with `returnsExpired` and `serverSideEncryption`, which this
-    ///   one leaves unchanged
-    @Deprecated(since = "0.2.0")
-    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a new dependency.
-    public TableChange(
-            Optional<Capacity> capacity,
-            Optional<Boolean> deletionProtection,
-            Optional<TableClass> tableClass,
-            Optional<String> timeToLiveAttribute,
-            SequencedMap<String, String> tagsPut,
-            List<String> tagsRemoved) {
-        this(
-                capacity,
-                deletionProtection,
-                tableClass,
-                timeToLiveAttribute,
-                Optional.empty(),
-                Optional.empty(),
-                tagsPut,
-                tagsRemoved);
-    }
-
     public TableChange with(StreamChange other) {
         return TableChangeBuilder.builder(this).stream(Optional.of(other)).build();
     }

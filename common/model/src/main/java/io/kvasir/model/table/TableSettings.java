@@ -69,21 +69,6 @@ public record TableSettings(
                 Optional.empty());
     }
 
-    /// The constructor of 0.1.0.
-    ///
-    /// @deprecated use the constructor with `returnsExpired` and `serverSideEncryption`, which this
-    ///   one sets to false
-    @Deprecated(since = "0.2.0")
-    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a new dependency.
-    public TableSettings(
-            Capacity capacity,
-            boolean deletionProtection,
-            TableClass tableClass,
-            Optional<String> timeToLiveAttribute,
-            SequencedMap<String, String> tags) {
-        this(capacity, deletionProtection, tableClass, timeToLiveAttribute, false, false, tags);
-    }
-
     public TableSettings withCapacity(Capacity wanted) {
         return TableSettingsBuilder.builder(this)
                 .capacity(wanted)

@@ -1,8 +1,7 @@
 package io.kvasir.model.table;
 
 /// The time to live (TTL) status of a table.
-@SuppressWarnings("deprecation")
-public enum TtlStatus implements ExpiryStatus {
+public enum TtlStatus {
     /// No item expires. If the settings name an attribute anyway, they predate TTL support and it
     /// must be set again.
     DISABLED,
@@ -13,13 +12,11 @@ public enum TtlStatus implements ExpiryStatus {
     DISABLING;
 
     /// Whether TTL is enabled or being enabled.
-    @Override
     public boolean isOn() {
         return this == ENABLING || this == ENABLED;
     }
 
     /// Whether TTL is being enabled or disabled.
-    @Override
     public boolean isInProgress() {
         return this == ENABLING || this == DISABLING;
     }

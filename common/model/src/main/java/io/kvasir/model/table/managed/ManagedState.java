@@ -1,5 +1,6 @@
 package io.kvasir.model.table.managed;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
 /// @param rulesVersion the first version of the table's rules that reflects this state
 /// @param rulesPending whether some partitions may still lack that version
 /// @param declinesRecovery whether it has opted out of the recovery of `kvasir backup setup`
+@RecordBuilder
 public record ManagedState(
         Optional<Recovery> recovery,
         List<String> backupHolds,
@@ -43,30 +45,6 @@ public record ManagedState(
     public ManagedState {
         backupHolds = List.copyOf(backupHolds);
         strongReplicas = List.copyOf(strongReplicas);
-    }
-
-    /// Describes a table that has not opted out of recovery.
-    public ManagedState(
-            Optional<Recovery> recovery,
-            List<String> backupHolds,
-            Optional<String> fill,
-            Optional<RestoreSummary> restoreSummary,
-            Optional<Replication> replication,
-            List<StrongReplica> strongReplicas,
-            Optional<Instant> retainedUntil,
-            long rulesVersion,
-            boolean rulesPending) {
-        this(
-                recovery,
-                backupHolds,
-                fill,
-                restoreSummary,
-                replication,
-                strongReplicas,
-                retainedUntil,
-                rulesVersion,
-                rulesPending,
-                false);
     }
 
     /// Whether the table is a replica of a multi-active global table.
