@@ -16,7 +16,7 @@ public sealed interface ReadRequest<T extends ReadRequest<T>>
     }
 
     /// Makes the read linearizable, and includes expired items and index entries that are not
-    /// deleted yet. Routers before 0.6.0 reject it with an [InvalidRequestException].
+    /// deleted yet.
     default T strongWithExpired() {
         return withRead(
                 new ReadSettings(Consistency.STRONG, read().session(), read().timeout(), true));

@@ -111,14 +111,9 @@ record Peer(String address, List<ByteString> keys) {
                         tls,
                         IDENTIFY_TIMEOUT,
                         agent -> agent.getIncarnation(GetIncarnationRequest.getDefaultInstance()));
-        if (response.hasValue()) {
-            return response.getValue().getId().equals(incarnation)
-                    ? Responder.SAME
-                    : Responder.OTHER;
+        if (!response.hasValue()) {
+            return Responder.NONE;
         }
-        // An agent of 0.5.0 redirects the calls that it does not know.
-        return response.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
-                ? Responder.OTHER
-                : Responder.NONE;
+        return response.getValue().getId().equals(incarnation) ? Responder.SAME : Responder.OTHER;
     }
 }

@@ -21,9 +21,9 @@ enum ExpectedError {
             FaultKind.POWER_CUT_ALL),
     /// The error that ext4 reports for a block past the end of a shrunken device.
     LOST_DISK("Cannot allocate memory", FaultKind.DISK_OUTAGE),
-    /// The replica is rebuilt from the others. Up to 0.4.0, `Replicas` logs this.
+    /// The replica is rebuilt from the others.
     DAMAGED_LOG(
-            "logger=(ReplicaStorage|Replicas|SyncJournal) .* is damaged ",
+            "logger=(ReplicaStorage|SyncJournal) .* is damaged ",
             FaultKind.LOST_LOG,
             FaultKind.TORN_LOG,
             FaultKind.FLIPPED_LOG,
@@ -44,10 +44,7 @@ enum ExpectedError {
             "start a newer version|this version reads|its build is of level"
                     + "|its build supports only cluster level"
                     + "|ServerNotReadyException|Failed appendEntries.*it is CLOSED",
-            FaultKind.UPGRADE),
-
-    /// 0.2.0 can read a cache miss as an empty value. From 0.3.0 on, no build has this frame.
-    CACHE_MISS("value of 0 bytes .*StorageService\\.items", FaultKind.UPGRADE);
+            FaultKind.UPGRADE);
 
     /// An operation in flight when the fault was healed may still fail this way.
     private static final long SETTLED_NANOS = 5_000_000_000L;

@@ -1,7 +1,6 @@
 package io.kvasir.chaos.workload;
 
 import io.grpc.Deadline;
-import io.kvasir.cache.ChangeLists;
 import io.kvasir.chaos.tls.Connections;
 import io.kvasir.chaos.tls.Switchable;
 import io.kvasir.client.BatchGet;
@@ -22,7 +21,6 @@ import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.CacheBound;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
-import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
@@ -206,9 +204,6 @@ final class CacheClients implements AutoCloseable {
     /// @param whole whether the cluster is healthy; if not, nothing is waited for
     /// @param routersCache whether the routers are known to have their cache enabled
     void finish(boolean whole, boolean routersCache) throws InterruptedException {
-        if (isUnsupported()) {
-            return;
-        }
         for (Reader reader : readers) {
             long start = Recorder.now();
             while (whole
@@ -220,20 +215,6 @@ final class CacheClients implements AutoCloseable {
         report(CLIENT_CHECKER);
         if (routersCache || !history.check(ROUTER_CHECKER).equals(new Verdict.Holds(0))) {
             report(ROUTER_CHECKER);
-        }
-    }
-
-    /// Whether the nodes run a release without caches.
-    private boolean isUnsupported() {
-        try {
-            DataPlane.await(
-                    new ChangeLists(core)
-                            .list(
-                                    ListChangedRequest.newBuilder().setTable(table).build(),
-                                    deadline()));
-            return false;
-        } catch (RequestFailedException e) {
-            return e.code() == ErrorCode.UNSUPPORTED;
         }
     }
 

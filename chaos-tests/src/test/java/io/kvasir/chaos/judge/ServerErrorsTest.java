@@ -62,22 +62,6 @@ class ServerErrorsTest {
     }
 
     @Test
-    void expectsCacheMissAsEmptyValueOnlyFromRelease020() {
-        String miss =
-                """
-                level=ERROR logger=Replica msg="partition p2 is damaged and no longer served"
-                CorruptionException: the value of 0 bytes under key 10 does not match its checksum
-                at io.kvasir.node.service.%s.items
-                """;
-        List<FaultRecord> upgrade =
-                List.of(new FaultRecord(FaultKind.UPGRADE, "node-1", S, S, "", Optional.empty()));
-        var old = new LoggedError("node-2", 2 * S, miss.formatted("StorageService"));
-        var later = new LoggedError("node-2", 2 * S, miss.formatted("Reads"));
-        assertThat(ServerErrors.check(1, List.of(), List.of(old), upgrade).holds()).isTrue();
-        assertThat(ServerErrors.check(1, List.of(), List.of(later), upgrade).holds()).isFalse();
-    }
-
-    @Test
     void expectsLogWithoutStoreOnlyAfterTableCorruption() {
         String lost =
                 "level=ERROR logger=Replicas msg=\"partition p3 has a log but no store here\"";

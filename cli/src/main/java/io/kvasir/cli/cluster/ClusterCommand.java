@@ -9,14 +9,12 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.model.Plural;
-import io.kvasir.model.error.ErrorCode;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.NodeStatus;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.proto.v1.TlsStatus;
-import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
 import java.util.LinkedHashMap;
@@ -68,24 +66,9 @@ public final class ClusterCommand {
             mixinStandardHelpOptions = true)
     int finalizeUpgrade(@Mixin Connection connection) {
         try (KvasirClient client = connection.open()) {
-            try {
-                int level = client.admin().finalizeUpgrade().getLevel();
-                screen.out().println("the cluster is at level " + level);
-                return 0;
-            } catch (KvasirException e) {
-                if (e.code() != ErrorCode.UNSUPPORTED) {
-                    throw e;
-                }
-            }
-            // The router or the leader is too old to know the method, so its error does not say
-            // which servers are older. Find them in the health report.
-            List<String> older =
-                    client.admin().health().getServersList().stream()
-                            .filter(server -> !server.getVersion().equals(ProcessRecord.VERSION))
-                            .map(server -> server.getRole() + " " + server.getId())
-                            .toList();
-            screen.err().println("error: first upgrade " + older + " to " + ProcessRecord.VERSION);
-            return 1;
+            int level = client.admin().finalizeUpgrade().getLevel();
+            screen.out().println("the cluster is at level " + level);
+            return 0;
         }
     }
 

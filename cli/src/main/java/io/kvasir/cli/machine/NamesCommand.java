@@ -10,7 +10,6 @@ import io.kvasir.proto.v1.MachineList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,12 +68,11 @@ public final class NamesCommand implements Callable<Integer> {
         try (KvasirClient client = connection.open()) {
             MachineAdmin machines = client.admin().machines();
             if (replaces || edits) {
-                List<String> before = machines.list().getSharedNamesList();
                 MachineList after =
                         edits
                                 ? machines.changeSharedNames(added, removed)
                                 : machines.setSharedNames(names == null ? List.of() : names);
-                report(before, after);
+                report(after.getDroppedNamesList());
                 Members.awaitSpread(screen, machines, "they get the names when they are back");
             }
             machines.list().getSharedNamesList().forEach(screen.out()::println);
@@ -82,14 +80,7 @@ public final class NamesCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// @param before needed because a control plane of 0.5.0 does not report dropped names
-    private void report(List<String> before, MachineList after) {
-        List<String> dropped =
-                SharedNames.without(
-                        Stream.concat(before.stream(), after.getDroppedNamesList().stream())
-                                .distinct()
-                                .toList(),
-                        after.getSharedNamesList());
+    private void report(List<String> dropped) {
         if (!dropped.isEmpty()) {
             screen.warn(
                     "dropped %s; clients that connect by such a name now fail. To undo: kvasir machine names --add %s"

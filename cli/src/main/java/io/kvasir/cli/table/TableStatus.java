@@ -37,7 +37,7 @@ record TableStatus(
                         .filter(each -> each.getReplicasCount() > 0));
     }
 
-    /// Older routers, routers without the feature and narrow policies reject these calls.
+    /// Routers without the feature and narrow policies reject these calls.
     private static <T> Optional<T> optional(String part, Screen screen, Supplier<T> call) {
         try {
             return Optional.of(call.get());

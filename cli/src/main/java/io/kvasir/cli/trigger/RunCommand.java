@@ -185,12 +185,8 @@ public final class RunCommand implements Callable<Integer> {
 
     private TableArn arns(KvasirClient client) {
         TableResponse described = client.admin().table(table);
-        // A router of 0.5.0 reports neither.
-        TableArn cluster =
-                described.getRegion().isEmpty()
-                        ? TableArn.DEFAULT
-                        : new TableArn(described.getRegion(), described.getAccount());
-        return region == null ? cluster : new TableArn(region, cluster.account());
+        return new TableArn(
+                region == null ? described.getRegion() : region, described.getAccount());
     }
 
     private Target target(Duration limit, Closing parts) {

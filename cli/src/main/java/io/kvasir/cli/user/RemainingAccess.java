@@ -141,10 +141,7 @@ final class RemainingAccess {
     /// Describes the tokens that the change might be expected to revoke, but that are still valid.
     List<String> tokens(MachineList machines) {
         List<JoinTokenStatus> listed = machines.getJoinTokensList();
-        // A control plane of 0.5.0 only counts its tokens.
-        long unknown =
-                machines.getTokens()
-                        - listed.stream().filter(each -> !each.getUser().isEmpty()).count();
+        long unknown = listed.stream().filter(each -> each.getUser().isEmpty()).count();
         long local = listed.stream().filter(JoinTokenStatus::getLocal).count();
         long ofUpdated = listed.stream().filter(each -> hasOtherPolicies(each.getUser())).count();
         return Stream.of(

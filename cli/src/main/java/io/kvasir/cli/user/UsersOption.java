@@ -54,15 +54,10 @@ final class UsersOption {
         }
         try (KvasirClient client = connection.open()) {
             GetUsersResponse read = client.admin().users();
-            return new Read(Users.parse(read.getDocument()), account(read));
+            return new Read(
+                    Users.parse(read.getDocument()),
+                    new Account(read.getRegion(), read.getAccount()));
         }
-    }
-
-    /// A router of 0.5.0 reports neither region nor account.
-    private static Account account(GetUsersResponse read) {
-        return read.getRegion().isEmpty()
-                ? Account.DEFAULT
-                : new Account(read.getRegion(), read.getAccount());
     }
 
     Users editUser(Screen screen, String name, Consumer<ObjectNode> change) throws IOException {

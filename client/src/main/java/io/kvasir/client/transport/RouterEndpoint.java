@@ -44,13 +44,6 @@ final class RouterEndpoint {
     private final ScheduledExecutorService timer;
     private @Nullable Exchange exchange;
 
-    /// Set if the router does not implement `Exchange`. It expires because the router may be
-    /// upgraded.
-    private final ExpiringFlag lacksExchange = new ExpiringFlag(Duration.ofMinutes(1));
-
-    /// Like `lacksExchange`, for a router whose `Exchange` carries no transactions.
-    private final ExpiringFlag lacksTransactions = new ExpiringFlag(Duration.ofMinutes(1));
-
     /// Set if the router is unreachable or shutting down.
     private final ExpiringFlag avoided = new ExpiringFlag(Duration.ofSeconds(1));
 
@@ -84,12 +77,10 @@ final class RouterEndpoint {
         if (bytes > MessageLimits.REQUEST_BYTES_MAX) {
             return CompletableFuture.completedFuture(tooLong(bytes));
         }
-        boolean alone = lacksExchange.isSet(nanoTime.getAsLong()) || bytes > SHARED_BYTES_MAX;
-        ExchangeRequest.Builder message = alone ? null : message(method, request);
+        ExchangeRequest.Builder message =
+                bytes > SHARED_BYTES_MAX ? null : message(method, request);
         CompletableFuture<CallResult<R>> result =
-                message == null
-                        ? unary(method, request, deadline)
-                        : exchanged(method, request, message, deadline);
+                message == null ? unary(method, request, deadline) : exchanged(message, deadline);
         long sent = nanoTime.getAsLong();
         return result.thenApply(ended -> observed(ended, sent));
     }
@@ -141,55 +132,29 @@ final class RouterEndpoint {
         return new CallResult.Failed<>(Errors.toStatus(Errors.fromWire(failure)), true);
     }
 
-    private <Q, R> CompletableFuture<CallResult<R>> exchanged(
-            MethodDescriptor<Q, R> method,
-            Q request,
-            ExchangeRequest.Builder message,
-            Deadline deadline) {
+    private <R> CompletableFuture<CallResult<R>> exchanged(
+            ExchangeRequest.Builder message, Deadline deadline) {
         CompletableFuture<CallResult<R>> result = new CompletableFuture<>();
         Exchange.Callback callback =
                 new Exchange.Callback() {
                     @Override
                     public void replied(RawExchangeReply reply) {
-                        if (message.hasTransactWrite()
-                                && reply.hasError()
-                                && Errors.fromWire(reply.getError()).code()
-                                        == ErrorCode.UNSUPPORTED) {
-                            fallBack(lacksTransactions);
-                        } else {
-                            result.complete(readable(reply));
-                        }
-                    }
-
-                    private void fallBack(ExpiringFlag lacking) {
-                        lacking.set(nanoTime.getAsLong());
-                        var unused = unary(method, request, deadline).thenAccept(result::complete);
+                        result.complete(readable(reply));
                     }
 
                     @Override
                     public void failed(StatusRuntimeException status, boolean sent) {
-                        if (isUnimplemented(status)) {
-                            fallBack(lacksExchange);
-                        } else {
-                            result.complete(new CallResult.Failed<>(status, sent));
-                        }
+                        result.complete(new CallResult.Failed<>(status, sent));
                     }
                 };
-        Exchange current = exchange();
-        if (!current.send(message, deadline, callback)) {
-            // The call has just ended. Try one new call, unless the router would reject it too.
-            Exchange next = isUnimplemented(current.ending()) ? current : exchange();
+        if (!exchange().send(message, deadline, callback)) {
+            // The call has just ended. Try one new call.
+            Exchange next = exchange();
             if (!next.send(message, deadline, callback)) {
                 callback.failed(next.ending(), false);
             }
         }
         return result;
-    }
-
-    /// Whether the server lacks the method, in which case it processed no request.
-    private static boolean isUnimplemented(StatusRuntimeException status) {
-        return status.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                && Errors.fromStatus(status).isEmpty();
     }
 
     private synchronized Exchange exchange() {
@@ -233,7 +198,7 @@ final class RouterEndpoint {
     }
 
     /// Returns null if the request needs a unary call.
-    private <Q> ExchangeRequest.@Nullable Builder message(
+    private static <Q> ExchangeRequest.@Nullable Builder message(
             MethodDescriptor<Q, ?> descriptor, Q request) {
         // Loading the list takes tens of milliseconds, which an administrative command can save.
         boolean isData = DataGrpc.SERVICE_NAME.equals(descriptor.getServiceName());
@@ -241,11 +206,7 @@ final class RouterEndpoint {
         if (method == null || method.exchange().isEmpty()) {
             return null;
         }
-        ExchangeRequest.Builder message =
-                method.exchange().get().setRequest().apply(ExchangeRequest.newBuilder(), request);
-        return message.hasTransactWrite() && lacksTransactions.isSet(nanoTime.getAsLong())
-                ? null
-                : message;
+        return method.exchange().get().setRequest().apply(ExchangeRequest.newBuilder(), request);
     }
 
     private static <R> CallResult<R> readable(RawExchangeReply reply) {

@@ -3,15 +3,9 @@ package io.kvasir.client.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -26,8 +20,6 @@ import io.kvasir.proto.v1.ExchangeRequests;
 import io.kvasir.proto.v1.GetItemRequest;
 import io.kvasir.proto.v1.GetItemResponse;
 import io.kvasir.proto.v1.ReplyInfo;
-import io.kvasir.proto.v1.TransactWriteRequest;
-import io.kvasir.proto.v1.TransactWriteResponse;
 import io.kvasir.routing.rpc.CallResult;
 import io.kvasir.runtime.rpc.RpcServer;
 import java.io.IOException;
@@ -42,8 +34,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,13 +47,11 @@ class ExchangeTest {
     /// A router that records the requests of each call.
     private static final class SlowRouter extends DataGrpc.DataImplBase {
         final Queue<Call> calls = new ConcurrentLinkedQueue<>();
-        volatile boolean older;
-        final AtomicInteger rejected = new AtomicInteger();
+        volatile boolean lacksMethod;
 
         @Override
         public StreamObserver<ExchangeRequests> exchange(StreamObserver<ExchangeReplies> replies) {
-            if (older) {
-                rejected.incrementAndGet();
+            if (lacksMethod) {
                 return super.exchange(replies);
             }
             Call call = new Call(replies);
@@ -74,13 +62,6 @@ class ExchangeTest {
         @Override
         public void getItem(GetItemRequest request, StreamObserver<GetItemResponse> observer) {
             observer.onNext(reply(RESPONDED_ALONE));
-            observer.onCompleted();
-        }
-
-        @Override
-        public void transactWrite(
-                TransactWriteRequest request, StreamObserver<TransactWriteResponse> observer) {
-            observer.onNext(TransactWriteResponse.getDefaultInstance());
             observer.onCompleted();
         }
 
@@ -136,7 +117,6 @@ class ExchangeTest {
         }
     }
 
-    private final AtomicLong passed = new AtomicLong();
     private final SlowRouter router = new SlowRouter();
     private final RpcServer server = RpcServer.start("127.0.0.1", 0, List.of(router), List.of());
     private final RouterTransport transport = transport(List.of("127.0.0.1:" + server.port()));
@@ -150,7 +130,7 @@ class ExchangeTest {
                                 .directExecutor()
                                 .intercept(interceptors)
                                 .build(),
-                () -> System.nanoTime() + passed.get());
+                System::nanoTime);
     }
 
     @AfterEach
@@ -243,77 +223,10 @@ class ExchangeTest {
     }
 
     @Test
-    void fallsBackToUnaryCallsForOlderRouter() {
-        router.older = true;
-        assertThat(table(get("one"))).isEqualTo(RESPONDED_ALONE);
-        assertThat(table(get("two"))).isEqualTo(RESPONDED_ALONE);
-        assertThat(router.rejected).hasValue(1);
-    }
+    void failsAtOnceIfTheServerIsNoRouter() {
+        router.lacksMethod = true;
 
-    @Test
-    void opensOneCallIfItIsRejectedBeforeItsFirstRequest() {
-        AtomicInteger opened = new AtomicInteger();
-        ClientInterceptor rejectAtOnce =
-                new ClientInterceptor() {
-                    @Override
-                    public <Q, R> ClientCall<Q, R> interceptCall(
-                            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-                        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
-                            return next.newCall(method, options);
-                        }
-                        return new ClientInterceptors.CheckedForwardingClientCall<>(
-                                next.newCall(method, options)) {
-                            @Override
-                            protected void checkedStart(Listener<R> listener, Metadata headers) {
-                                opened.incrementAndGet();
-                                throw Status.UNIMPLEMENTED.asRuntimeException();
-                            }
-                        };
-                    }
-                };
-        try (RouterTransport rejected =
-                transport(List.of("127.0.0.1:" + server.port()), rejectAtOnce)) {
-            var result = get(rejected, "one", Deadline.after(30, TimeUnit.SECONDS));
-            assertThat(table(result)).isEqualTo(RESPONDED_ALONE);
-            assertThat(opened).hasValue(1);
-        }
-    }
-
-    @Test
-    void fallsBackToUnaryTransactionsIfExchangeDoesNotSupportThem() {
-        var first = transact();
-        Call call = router.call(0);
-        ExchangeReply.Builder unsupported =
-                ExchangeReply.newBuilder()
-                        .setId(call.await(1).getFirst().getId())
-                        .setError(
-                                Errors.toWire(
-                                        RequestFailure.of(ErrorCode.UNSUPPORTED, "unknown type")));
-        call.replies.onNext(ExchangeReplies.newBuilder().addReplies(unsupported).build());
-
-        assertThat(first.join()).isInstanceOf(CallResult.Responded.class);
-        assertThat(transact().join()).isInstanceOf(CallResult.Responded.class);
-        var _ = get("still multiplexed");
-        assertThat(call.await(2).getLast().hasGetItem()).isTrue();
-    }
-
-    private CompletableFuture<CallResult<TransactWriteResponse>> transact() {
-        return transport.send(
-                DataGrpc.getTransactWriteMethod(),
-                TransactWriteRequest.getDefaultInstance(),
-                Deadline.after(30, TimeUnit.SECONDS));
-    }
-
-    @Test
-    void retriesExchangeOnUpgradedRouterAfterOneMinute() {
-        router.older = true;
-        assertThat(table(get("before"))).isEqualTo(RESPONDED_ALONE);
-        router.older = false;
-        passed.addAndGet(TimeUnit.SECONDS.toNanos(61));
-        var after = get("after");
-        Call call = router.call(0);
-        call.respond(call.await(1));
-        assertThat(table(after)).isEqualTo("after");
+        assertThat(get("one").join()).matches(CallResult::isUnimplemented);
     }
 
     /// A request above the router's limit would end the shared call, and leave the outcome of all

@@ -25,7 +25,7 @@ public final class ChangeLists {
         this.strongIndexReads = core.strongIndexReads();
     }
 
-    /// Never throws. Fails with UNSUPPORTED while a leader runs a release without this call.
+    /// Never throws.
     public CompletableFuture<ListChangedResponse> list(
             ListChangedRequest request, Deadline deadline) {
         return CompletableFuture.completedFuture(request.getTable())

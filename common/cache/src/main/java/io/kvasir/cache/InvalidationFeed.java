@@ -48,7 +48,7 @@ final class InvalidationFeed {
     private static final int POLLS_PER_BOUND = 3;
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /// The delay before asking again whether older servers have been upgraded.
+    /// The delay before asking again a router that does not let indexes be cached.
     private static final long UNSUPPORTED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// @param generation increases whenever all results become invalid

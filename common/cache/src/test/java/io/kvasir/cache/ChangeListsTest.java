@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Deadline;
-import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.routing.DataPlane;
@@ -21,17 +20,11 @@ class ChangeListsTest {
     private static final RoutingConfig CONFIG = RoutingConfig.of(List.of());
 
     @Test
-    void indexIsNotCachedUnderOlderNodes() {
-        assertThat(pollIndex(CONFIG).code()).isEqualTo(ErrorCode.UNSUPPORTED);
-    }
-
-    @Test
     void indexIsNotCachedUnderStrongIndexReads() {
         assertThat(pollIndex(CONFIG.withStrongIndexReads(true)))
                 .hasMessageContaining("strong-index-reads");
     }
 
-    /// The fake nodes lack the call, like those of an older release.
     private static RequestFailedException pollIndex(RoutingConfig config) {
         var poll =
                 ListChangedRequest.newBuilder()

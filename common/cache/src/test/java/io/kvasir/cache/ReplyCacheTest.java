@@ -165,7 +165,7 @@ class ReplyCacheTest {
     }
 
     @Test
-    void startsToServeOnceOlderServersAreUpgraded() {
+    void startsToServeOnceTheRouterSupportsThePoll() {
         assertThat(token(KEY)).isNull();
         polls.remove().completeExceptionally(new RequestFailedException(ErrorCode.UNSUPPORTED, ""));
         assertThat(token(KEY)).isNull();

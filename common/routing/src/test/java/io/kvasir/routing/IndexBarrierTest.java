@@ -7,7 +7,6 @@ import static io.kvasir.routing.RoutingCoreFixture.put;
 import static io.kvasir.routing.RoutingCoreFixture.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.item.AttributeValue;
@@ -234,19 +233,6 @@ class IndexBarrierTest {
 
         assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(failure.message()).contains("by-text");
-    }
-
-    @Test
-    void nodeWithoutBarrierSupportIsReportedAsOutdated() {
-        cluster.node(1)
-                .onPassFeed(_ -> {
-                    throw Status.UNIMPLEMENTED.asRuntimeException();
-                });
-
-        RequestFailure failure = failure(read(ReadOptions.STRONG, 60_000));
-
-        assertThat(failure.code()).isEqualTo(ErrorCode.UNSUPPORTED);
-        assertThat(failure.message()).contains("by-text").contains("upgraded");
     }
 
     @Test

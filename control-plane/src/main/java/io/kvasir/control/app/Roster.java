@@ -43,20 +43,15 @@ record Roster(
     }
 
     /// Returns the control planes of this cluster that are the leader of a group with other members
-    /// than the voters. A build before 0.6.0 does not report whether it leads. It counts as a
-    /// leader if it is the only member of its group, because it then elects itself.
+    /// than the voters.
     List<IdentifyResponse> rivals() {
         Set<String> own = replicas().stream().map(ReplicaId::toString).collect(Collectors.toSet());
         return running.values().stream()
                 .filter(IdentifyResponse::getRunning)
                 .filter(each -> each.getCluster() == state.id().map(ClusterId::value).orElse(0L))
-                .filter(each -> each.getLeading() || isSole(each))
+                .filter(IdentifyResponse::getLeading)
                 .filter(each -> !Set.copyOf(each.getMembersList()).equals(own))
                 .toList();
-    }
-
-    private static boolean isSole(IdentifyResponse peer) {
-        return peer.getMembersList().equals(List.of(peer.getId() + "." + peer.getStorageId()));
     }
 
     boolean isUp(Member voter) {

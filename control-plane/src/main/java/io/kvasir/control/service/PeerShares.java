@@ -23,10 +23,6 @@ final class PeerShares {
     ///
     /// @param peers may include the node itself
     synchronized double exchange(HeartbeatRequest heartbeat, List<Node> peers, long nowNanos) {
-        if (!heartbeat.getDelays().hasBackgroundShare()) {
-            // An older node would rewrite its file of assignments whenever the result changed.
-            return 0;
-        }
         String node = heartbeat.getNode().getId();
         byNode.put(node, new Reported(heartbeat.getDelays().getBackgroundShare(), nowNanos));
         byNode.values().removeIf(each -> each.share <= 0 || nowNanos - each.atNanos >= VALID_NANOS);

@@ -127,9 +127,9 @@ class RosterTest {
     }
 
     @Test
-    void reportsAnOlderBuildThatStaysItsOwnOnlyMember() {
+    void reportsALeaderThatStaysItsOwnOnlyMember() {
         run("abc", "abc");
-        self("a").addMembers("a.s");
+        self("a").setLeading(true).addMembers("a.s");
         RivalControlPlanes rivals = new RivalControlPlanes("b");
 
         assertThat(poll(rivals, "abc", 0)).isEmpty();

@@ -23,13 +23,6 @@ class PeerSharesTest {
     }
 
     @Test
-    void olderNodeGetsNoShare() {
-        exchange("a", 0.25, 0);
-        var older = HeartbeatRequest.newBuilder().setNode(node("b")).build();
-        assertThat(shares.exchange(older, PEERS, 0)).isZero();
-    }
-
-    @Test
     void returnsTheLowestShareOfTheOtherPeers() {
         assertThat(exchange("stranger", 0.1, 0)).isZero();
         assertThat(exchange("a", 0.25, 0)).isZero();

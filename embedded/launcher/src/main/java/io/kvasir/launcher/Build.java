@@ -54,7 +54,6 @@ public record Build(String classPath, String toolClassPath, Optional<Path> start
         Path cache = libraries.resolveSibling("kvasir.aot");
         return new Build(
                 classPathOf(List.of(libraries)),
-                // Up to 0.2.0 the tools were in `lib`.
                 classPathOf(List.of(libraries, libraries.resolveSibling("tools"))),
                 Files.exists(cache) ? Optional.of(cache) : Optional.empty());
     }

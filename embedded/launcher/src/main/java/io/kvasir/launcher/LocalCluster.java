@@ -159,8 +159,7 @@ public final class LocalCluster {
     }
 
     /// Configures each router that has no archive with one named `local`, in the directory
-    /// [#archive()]. This applies from the router's next start. Releases up to 0.2.0 reject the
-    /// setting.
+    /// [#archive()]. This applies from the router's next start.
     public void addArchive() {
         setUnlessPresent(Role.ROUTER, ARCHIVES, quoted("local=" + ArchiveLocation.of(archive())));
     }

@@ -79,7 +79,7 @@ public final class ActionExecutor {
         this.work = new PartitionWork(replicas);
         this.rulesWork = new PartitionWork(replicas);
         this.memberships = new Memberships(replicas, assignments, work, moves);
-        this.joins = new Joins(replicas, work, finished);
+        this.joins = new Joins(replicas, finished);
         this.splitter = new PartitionSplitter(replicas, work, background);
         this.merges = merges;
         this.merging = merging;

@@ -17,14 +17,12 @@ import java.util.stream.Stream;
 /// may have left an incomplete tombstone. Used by the thread that executes assignments.
 final class Joins {
     private final Replicas replicas;
-    private final PartitionWork work;
     private final Runnable ready;
     private final Map<PartitionId, CompletableFuture<LogPosition>> barriers = new HashMap<>();
 
     /// @param ready runs when a replica that had to wait can start
-    Joins(Replicas replicas, PartitionWork work, Runnable ready) {
+    Joins(Replicas replicas, Runnable ready) {
         this.replicas = replicas;
-        this.work = work;
         this.ready = ready;
     }
 
@@ -39,10 +37,7 @@ final class Joins {
             return false;
         }
         if (barrier != null && barrier.state() == Future.State.SUCCESS) {
-            if (barrier.resultNow().term() > 0) {
-                return true;
-            }
-            work.warnOnce(id, "its leader must be upgraded before its replica can rejoin here");
+            return true;
         }
         CompletableFuture<LogPosition> next = readIndex(partition);
         barriers.put(id, next);

@@ -11,7 +11,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 ///
 /// @param tableId distinguishes the table from a later one of the same name
 /// @param position where the stream resumes; during the snapshot, the position from before it
-/// @param time about when the changes after `position` begin
+/// @param time about when the changes after `position` begin; only the connector of 0.6.0 reads it
 /// @param inSnapshot whether the scan has pages left
 /// @param cursor the scan's next page; empty for its first
 record Offset(

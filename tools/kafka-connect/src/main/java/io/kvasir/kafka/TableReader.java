@@ -10,7 +10,6 @@ import io.kvasir.client.TableDescription;
 import io.kvasir.client.Watch;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
-import io.kvasir.model.table.ChangeStream;
 import io.kvasir.routing.retry.RetryRules;
 import java.time.Duration;
 import java.time.Instant;
@@ -127,14 +126,6 @@ final class TableReader implements AutoCloseable {
         TableDescription described = client.describeTable(table);
         if (!described.id().equals(from.tableId())) {
             throw gap("the table was deleted and created again");
-        }
-        // Older routers miss a shard that was closed by a split and then trimmed as a whole.
-        int hours =
-                described.streams().stream().mapToInt(ChangeStream::retentionHours).max().orElse(0);
-        if (from.time().plus(Duration.ofHours(hours)).isBefore(clock.instant())) {
-            throw gap(
-                    "the position is from %s, and the stream retains changes for %d h"
-                            .formatted(from.time(), hours));
         }
         return described;
     }

@@ -18,7 +18,6 @@ import io.kvasir.runtime.port.LoopbackPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -78,10 +77,8 @@ class TableReaderIT {
         restartHoursLater(3);
         await().atMost(Worker.TIMEOUT).until(() -> isTrimmed(plain) && isTrimmed(split));
 
-        // With the old time, only the cluster can report the gap.
         assertGap(reader(plain, ofPlain, NOW), "TRIMMED");
-        InstantSource later = Clock.offset(Clock.systemUTC(), Duration.ofHours(3));
-        assertGap(reader(split, ofSplit, later), "the stream retains changes for 1 h");
+        assertGap(reader(split, ofSplit, NOW), "TRIMMED");
     }
 
     private void restartHoursLater(int hours) {

@@ -7,9 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.kvasir.cli.Kvasir;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.DeleteItem;
@@ -43,21 +40,12 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.StorageGrpc.StorageBlockingStub;
 import io.kvasir.proto.v1.Consistency;
-import io.kvasir.proto.v1.DataGrpc;
-import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.Node;
 import io.kvasir.proto.v1.NodeStatus;
-import io.kvasir.proto.v1.PageResponse;
 import io.kvasir.proto.v1.Partition;
 import io.kvasir.proto.v1.PartitionStatus;
-import io.kvasir.proto.v1.ScanRequest;
-import io.kvasir.proto.v1.TableResponse;
-import io.kvasir.proto.v1.TablesGrpc;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -158,51 +146,6 @@ class IndexRepairIT {
     }
 
     @Test
-    void checkFailsIfTheRouterCannotShowExpiredEntries() throws IOException {
-        createExpiring("behind-old-router");
-        ManagedChannel router =
-                ManagedChannelBuilder.forTarget(cluster.endpoint()).usePlaintext().build();
-        Server old = startOldRouter(router);
-        try {
-            assertThat(checkAt("127.0.0.1:" + old.getPort(), "behind-old-router"))
-                    .doesNotStartWith("0 ")
-                    .contains("upgrade all routers");
-        } finally {
-            old.shutdownNow();
-            router.shutdownNow();
-        }
-    }
-
-    /// Starts a proxy that, like a router of 0.5.0, knows only eventual and strong scans.
-    private static Server startOldRouter(ManagedChannel router) throws IOException {
-        var tables =
-                new TablesGrpc.TablesImplBase() {
-                    @Override
-                    public void describeTable(
-                            DescribeTableRequest request, StreamObserver<TableResponse> reply) {
-                        TablesGrpc.newStub(router).describeTable(request, reply);
-                    }
-                };
-        var data =
-                new DataGrpc.DataImplBase() {
-                    @Override
-                    public void scan(ScanRequest request, StreamObserver<PageResponse> reply) {
-                        ScanRequest.Builder changed = request.toBuilder();
-                        if (request.getOptions().getConsistencyValue() > Consistency.STRONG_VALUE) {
-                            changed.getOptionsBuilder().setConsistencyValue(Integer.MAX_VALUE);
-                        }
-                        DataGrpc.newStub(router).scan(changed.build(), reply);
-                    }
-                };
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        return NettyServerBuilder.forAddress(address)
-                .addService(tables)
-                .addService(data)
-                .build()
-                .start();
-    }
-
-    @Test
     void repairDoesNotWaitForAnAbsentItemToExpire() {
         createExpiring("orphaned");
         damage("orphaned", List.of(item(9, "a", 0)), List.of(item(8, "a", 0)));
@@ -277,17 +220,13 @@ class IndexRepairIT {
                 .containsExactlyInAnyOrderElementsOf(client.pages(scan).items().toList());
     }
 
-    private String check(String... arguments) {
-        return checkAt(cluster.endpoint(), arguments);
-    }
-
     /// @return the exit status, a space, and the output
-    private static String checkAt(String endpoint, String... arguments) {
+    private String check(String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         String[] all =
                 Stream.concat(
-                                Stream.of("index", "check", "--endpoint=" + endpoint),
+                                Stream.of("index", "check", "--endpoint=" + cluster.endpoint()),
                                 Stream.of(arguments))
                         .toArray(String[]::new);
         return Kvasir.run(Screen.plain(out, out), all)

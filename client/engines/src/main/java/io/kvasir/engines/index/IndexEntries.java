@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /// A point lookup of secondary index entries that stays cheap when many items share an index key.
 /// It queries backward from just after the entry's position.
@@ -30,16 +29,9 @@ final class IndexEntries {
     private final KvasirClient client;
     private final TableDescription table;
     private final IndexView view;
-    private final UnaryOperator<Query> strong;
     private final List<KeyAttribute> keys = new ArrayList<>();
 
-    /// @param strong makes a query strong
-    IndexEntries(
-            KvasirClient client,
-            TableDescription table,
-            IndexView view,
-            UnaryOperator<Query> strong) {
-        this.strong = strong;
+    IndexEntries(KvasirClient client, TableDescription table, IndexView view) {
         this.client = client;
         this.table = table;
         this.view = view;
@@ -58,7 +50,7 @@ final class IndexEntries {
         }
         query = query.index(view.index().name()).descending();
         if (isStrong || view.index().scope() == TableIndex.Scope.LOCAL) {
-            query = strong.apply(query);
+            query = query.strongWithExpired();
         }
         Item wanted = view.key(entry);
         Optional<Item> behind = behind(entry);

@@ -2,20 +2,16 @@ package io.kvasir.engines.index;
 
 import io.kvasir.client.BatchGet;
 import io.kvasir.client.DeadlineExceededException;
-import io.kvasir.client.Expiry;
 import io.kvasir.client.GetItem;
-import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.OutcomeUnknownException;
 import io.kvasir.client.PageResult;
-import io.kvasir.client.ReadRequest;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableDescription;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.ThrottledException;
 import io.kvasir.client.UnavailableException;
 import io.kvasir.model.Limits;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +40,7 @@ import java.util.stream.IntStream;
 /// with strong reads, which wait for the index to catch up.
 ///
 /// The strong reads include expired items and entries. An expired entry whose item is gone is never
-/// deleted, and the DynamoDB endpoint returns it. Routers that cannot show it fail the check.
+/// deleted, and the DynamoDB endpoint returns it.
 ///
 /// It can also repair a global index. It then names the keys of the mismatches to the cluster,
 /// which sends those items to the index again, and rechecks them. It never writes an entry itself,
@@ -60,9 +56,6 @@ public final class OnlineIndexCheck {
     private static final int CHANGES_MAX = 20;
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /// How a router before 0.6.0 rejects a read that includes expired items.
-    private static final String OLD_ROUTER_ERROR = "consistency is unknown";
-
     /// An item that is unchanged for this many reads did not change while its entry was read.
     private static final int STABLE_READS = 3;
 
@@ -71,7 +64,6 @@ public final class OnlineIndexCheck {
     private final IndexView view;
     private final IndexEntries entries;
     private final Duration timeout;
-    private final boolean hidesExpired;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
     private final AtomicLong read = new AtomicLong();
     private final List<Suspect> suspects = new ArrayList<>();
@@ -124,10 +116,8 @@ public final class OnlineIndexCheck {
         this.client = client;
         this.table = table;
         this.view = new IndexView(table, index);
-        this.entries = new IndexEntries(client, table, view, this::strong);
+        this.entries = new IndexEntries(client, table, view);
         this.timeout = timeout;
-        Expiry expiry = client.describeExpiry(table.name());
-        this.hidesExpired = expiry.status() != Expiry.Status.DISABLED && !expiry.returnsExpired();
     }
 
     /// The number of items and entries read so far.
@@ -145,24 +135,10 @@ public final class OnlineIndexCheck {
 
     /// Checks the index. Call this or [#runAndRepair] at most once.
     public Result run() {
-        Scan scan = strong(Scan.of(table.name()).limit(PAGE_ITEMS));
-        try {
-            walk(scan, this::findEntries);
-            walk(scan.index(view.index().name()), this::findItems);
-            return finish();
-        } catch (InvalidRequestException e) {
-            if (String.valueOf(e.getMessage()).contains(OLD_ROUTER_ERROR)) {
-                throw new InvalidArgumentException(
-                        "table %s hides expired items, which the check must see; upgrade all routers to 0.6.0 or later"
-                                .formatted(table.name()));
-            }
-            throw e;
-        }
-    }
-
-    /// Asks for expired items only if they are hidden, so that older routers serve other tables.
-    private <T extends ReadRequest<T>> T strong(T request) {
-        return hidesExpired ? request.strongWithExpired() : request.strong();
+        Scan scan = Scan.of(table.name()).limit(PAGE_ITEMS).strongWithExpired();
+        walk(scan, this::findEntries);
+        walk(scan.index(view.index().name()), this::findItems);
+        return finish();
     }
 
     private synchronized Result finish() {
@@ -207,7 +183,7 @@ public final class OnlineIndexCheck {
                     shown.subList(i, Math.min(i + Limits.BATCH_GET_KEYS_MAX, shown.size()));
             List<Item> keys = some.stream().map(view::key).distinct().toList();
             Map<Item, Item> items = new HashMap<>();
-            throttled(() -> client.batchGet(strong(BatchGet.from(table.name(), keys))))
+            throttled(() -> client.batchGet(BatchGet.from(table.name(), keys).strongWithExpired()))
                     .items()
                     .getOrDefault(table.name(), List.of())
                     .forEach(item -> items.put(view.key(item), item));
@@ -277,7 +253,8 @@ public final class OnlineIndexCheck {
         for (int looks = 0; ; looks++) {
             Optional<Item> item =
                     throttled(() ->
-                            client.get(strong(GetItem.from(table.name(), suspect.key))).item());
+                            client.get(GetItem.from(table.name(), suspect.key).strongWithExpired())
+                                    .item());
             if (!item.equals(before)) {
                 before = item;
                 looks = 0;

@@ -20,7 +20,7 @@ record LinkRun(Region region, SharedLease shared, IdleLinks idleLinks, Semaphore
     JobResult run(Lease lease, LinkMetrics metrics) throws InterruptedException {
         LinkState state = lease.job().state(LinkState.parser());
         Link link = new Link(region, state);
-        // An older router keeps the flag when it stores a lag.
+        // In a stored state of an earlier release, the flag can be set beside a lag.
         if (state.getIdle() && state.getLagMs() == 0) {
             link.resume(lease.job().updated().toEpochMilli());
         }

@@ -55,15 +55,12 @@ record ExportRun(Jobs jobs, Archives archives) implements JobHandler {
             return JobResult.failed(status.failure());
         }
         long total = (long) initial.size() * PROGRESS_PER_PART;
-        if (status.isComplete() || initial.size() > 1) {
-            // An earlier release may take over an export of one part, and adds to these.
-            state.setItems(
-                            status.sum(each ->
-                                    each.getFilesList().stream()
-                                            .mapToLong(ExportPart.File::getRecords)
-                                            .sum()))
-                    .setItemBytes(status.sum(ExportPart::getItemBytes));
-        }
+        state.setItems(
+                        status.sum(each ->
+                                each.getFilesList().stream()
+                                        .mapToLong(ExportPart.File::getRecords)
+                                        .sum()))
+                .setItemBytes(status.sum(ExportPart::getItemBytes));
         if (!status.isComplete()) {
             lease.checkpoint(state.build(), status.sum(RangeExport::progress), total);
             return status.again();

@@ -101,7 +101,7 @@ public final class SessionToken {
                             .setPartition(partition.value())
                             .setAppliedIndex(position.appliedIndex());
             wire.addPositions(entry.setEpoch(position.epochMin()).build());
-            // Release 0.2.0 takes a single entry to mean that there was no other epoch.
+            // A range of epochs is two entries, which the reader merges.
             if (position.epochMax() != position.epochMin()) {
                 wire.addPositions(entry.setEpoch(position.epochMax()).build());
             }

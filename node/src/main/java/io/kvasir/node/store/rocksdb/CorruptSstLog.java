@@ -47,8 +47,8 @@ final class CorruptSstLog {
                     .map(MatchResult::group)
                     .filter(table -> !RocksScrub.isIntact(database.resolve(table)))
                     .forEach(tables::add);
-            // Rewrite the list, because an older build would drop the partitions of all files in
-            // it. A failed write is tolerable: a corrupt file whose name is lost is detected again.
+            // Rewrite the list, so that the next start need not verify those again. A failed write
+            // is tolerable: a corrupt file whose name is lost is detected again.
             try {
                 Files.write(file, tables);
             } catch (IOException e) {

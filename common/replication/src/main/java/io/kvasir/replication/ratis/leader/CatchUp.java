@@ -136,7 +136,7 @@ final class CatchUp {
 
     private void onInstallResponse(InstallSnapshotReplyProto reply) {
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
-            tap.onInstallResponse(reply, appender.getRaftLog().getStartIndex());
+            tap.onInstallResponse(reply);
         }
         switch (reply.getResult()) {
             case SUCCESS, SNAPSHOT_UNAVAILABLE -> notified = true;

@@ -1,7 +1,6 @@
 package io.kvasir.replication.ratis.leader;
 
 import io.kvasir.model.cluster.DiskPressure;
-import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.progress.FollowerReport;
 import io.kvasir.replication.ratis.transport.ExtensionFields;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -120,15 +118,9 @@ public final class FollowerTap implements LeaderState {
 
     /// Records a response to a snapshot notification from a follower that knows no later leader. It
     /// may respond to nothing else while it installs.
-    void onInstallResponse(InstallSnapshotReplyProto reply, long firstIndex) {
+    void onInstallResponse(InstallSnapshotReplyProto reply) {
         contactNanos = System.nanoTime();
-        FollowerReport sent = ExtensionFields.report(reply);
-        if (reply.getResult() == InstallSnapshotResult.IN_PROGRESS && sent.snapshot() == null) {
-            // Servers up to 0.4.0 report nothing here, so each response counts as progress.
-            var assumed = new SnapshotProgress(firstIndex, contactNanos - createdNanos);
-            sent = new FollowerReport(report.disk(), report.freeBytes(), assumed);
-        }
-        report = sent;
+        report = ExtensionFields.report(reply);
     }
 
     FollowerReport report() {

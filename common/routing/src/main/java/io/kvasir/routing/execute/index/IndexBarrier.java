@@ -31,13 +31,6 @@ public record IndexBarrier(
         return switch (cause.code()) {
             // The caller checks whether another table now has the name.
             case TABLE_NOT_FOUND -> cause;
-            case UNSUPPORTED ->
-                    RequestFailure.of(
-                            ErrorCode.UNSUPPORTED,
-                            "global secondary index "
-                                    + name
-                                    + " can be read strongly once all nodes are upgraded: "
-                                    + cause.message());
             default ->
                     cause.withMessage(
                             "global secondary index "
