@@ -3,13 +3,8 @@ package io.kvasir.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.LineMap;
 import com.sun.source.tree.MethodTree;
-import com.sun.source.util.JavacTask;
-import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
-import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import javax.tools.JavaCompiler;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
 /// Tests of the style rules that the formatter does not enforce. The code is parsed, not matched as
@@ -39,44 +32,50 @@ class TidyTest {
     @Test
     void methodsAreShort() throws IOException {
         List<String> tooLong = new ArrayList<>();
-        parse((file, lines, positions, unit) ->
-                new TreeScanner<Void, Void>() {
-                    @Override
-                    public Void visitMethod(MethodTree method, Void none) {
-                        long first = positions.getStartPosition(unit, method);
-                        long last = positions.getEndPosition(unit, method);
-                        if (first >= 0 && last >= 0) {
-                            long length =
-                                    lines.getLineNumber(last) - lines.getLineNumber(first) + 1;
-                            if (length > METHOD_LINES_MAX) {
-                                tooLong.add(file + " " + method.getName() + ": " + length);
+        MainSources.parse(
+                MainSources.files(),
+                (file, lines, positions, unit) ->
+                        new TreeScanner<Void, Void>() {
+                            @Override
+                            public Void visitMethod(MethodTree method, Void none) {
+                                long first = positions.getStartPosition(unit, method);
+                                long last = positions.getEndPosition(unit, method);
+                                if (first >= 0 && last >= 0) {
+                                    long length =
+                                            lines.getLineNumber(last)
+                                                    - lines.getLineNumber(first)
+                                                    + 1;
+                                    if (length > METHOD_LINES_MAX) {
+                                        tooLong.add(file + " " + method.getName() + ": " + length);
+                                    }
+                                }
+                                return super.visitMethod(method, null);
                             }
-                        }
-                        return super.visitMethod(method, null);
-                    }
-                });
+                        });
         assertThat(tooLong).as("methods of more than %d lines", METHOD_LINES_MAX).isEmpty();
     }
 
     @Test
     void namesSayWhatAThingIs() throws IOException {
         List<String> banned = new ArrayList<>();
-        parse((file, lines, positions, unit) ->
-                new TreeScanner<Void, Void>() {
-                    @Override
-                    public Void visitClass(ClassTree type, Void none) {
-                        if (BANNED_NAME.matcher(type.getSimpleName()).matches()) {
-                            banned.add(file + " " + type.getSimpleName());
-                        }
-                        return super.visitClass(type, null);
-                    }
-                });
+        MainSources.parse(
+                MainSources.files(),
+                (file, lines, positions, unit) ->
+                        new TreeScanner<Void, Void>() {
+                            @Override
+                            public Void visitClass(ClassTree type, Void none) {
+                                if (BANNED_NAME.matcher(type.getSimpleName()).matches()) {
+                                    banned.add(file + " " + type.getSimpleName());
+                                }
+                                return super.visitClass(type, null);
+                            }
+                        });
         assertThat(banned).as("types named for nothing in the domain").isEmpty();
     }
 
     @Test
     void noTwoClassesOfAModuleHaveOneName() {
-        assertThat(mainSources())
+        assertThat(MainSources.files())
                 .filteredOn(file -> !file.endsWith("package-info.java"))
                 .map(file -> Repository.module(file) + " " + file.getFileName())
                 .doesNotHaveDuplicates();
@@ -85,7 +84,7 @@ class TidyTest {
     @Test
     void everyPackageSaysWhatItIsFor() {
         Set<String> without = new TreeSet<>();
-        for (Path file : mainSources()) {
+        for (Path file : MainSources.files()) {
             Path info = file.resolveSibling("package-info.java");
             if (!Files.exists(info)) {
                 without.add(Repository.ROOT.relativize(info).toString());
@@ -123,36 +122,5 @@ class TidyTest {
 
     private static String text(Path file) {
         return Repository.text(file);
-    }
-
-    private static List<Path> mainSources() {
-        return Repository.files(".java").stream()
-                .filter(file -> file.toString().contains("/src/main/java/"))
-                .toList();
-    }
-
-    private interface Scan {
-        TreeScanner<Void, Void> of(
-                Path file, LineMap lines, SourcePositions positions, CompilationUnitTree unit);
-    }
-
-    private static void parse(Scan scan) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        try (var files = compiler.getStandardFileManager(null, null, null)) {
-            JavacTask task =
-                    (JavacTask)
-                            compiler.getTask(
-                                    null,
-                                    files,
-                                    null,
-                                    List.of("-proc:none"),
-                                    null,
-                                    files.getJavaFileObjectsFromPaths(mainSources()));
-            SourcePositions positions = Trees.instance(task).getSourcePositions();
-            for (CompilationUnitTree unit : task.parse()) {
-                Path file = Repository.ROOT.relativize(Path.of(unit.getSourceFile().getName()));
-                scan.of(file, unit.getLineMap(), positions, unit).scan(unit, null);
-            }
-        }
     }
 }

@@ -10,6 +10,7 @@ import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.control.state.Registry;
 import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
@@ -128,7 +129,7 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
             try {
                 return admissionWithCallBack(token);
             } catch (InvalidArgumentException e) {
-                if (isLast || !CallBackPorts.isAdvice(String.valueOf(e.getMessage()))) {
+                if (isLast || e.failureCause() != FailureCause.UNREACHABLE) {
                     throw e;
                 }
                 LOG.warn("Trying again, in case DNS is not up to date: {}", e.getMessage());
@@ -172,7 +173,8 @@ record FirstStart(MachineDirectory directory, MachineSettings settings, InstantS
                                 .filter(failure ->
                                         !RetryRules.mayRetry(failure, RetryRules.Idempotency.SAFE));
                 if (rejection.isPresent()) {
-                    throw new InvalidArgumentException("cannot join: " + rejection.get().message());
+                    throw new InvalidArgumentException(
+                            rejection.get().cause(), "cannot join: " + rejection.get().message());
                 }
                 if (System.nanoTime() - start > JOIN_TIMEOUT.toNanos()) {
                     throw new IOException(

@@ -15,6 +15,7 @@ import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.machine.takeover.Quorums;
 import io.kvasir.machine.takeover.TakeOverRequest;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.AdmitRequest;
@@ -27,7 +28,6 @@ import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.MemberUpdate;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.runtime.lifecycle.Closing;
-import io.kvasir.runtime.port.CallBackPorts;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.runtime.tls.MemberTls;
 import java.io.IOException;
@@ -137,13 +137,15 @@ class PeerCallsTest {
                     @Override
                     public void join(AdmitRequest request, StreamObserver<MemberUpdate> reply) {
                         incarnations.add(request.getIncarnation());
-                        String reason =
-                                incarnations.size() == 1
-                                        ? CallBackPorts.advice("it", "localhost", List.of(1))
-                                        : "another reason";
+                        RequestFailure failure =
+                                RequestFailure.of(
+                                        ErrorCode.PRECONDITION_FAILED,
+                                        "attempt " + incarnations.size());
                         reply.onError(
                                 Errors.toStatus(
-                                        RequestFailure.of(ErrorCode.PRECONDITION_FAILED, reason)));
+                                        incarnations.size() == 1
+                                                ? failure.withCause(FailureCause.UNREACHABLE)
+                                                : failure));
                     }
                 });
         JoinToken.Builder token = JoinToken.newBuilder();
@@ -152,7 +154,7 @@ class PeerCallsTest {
                 .setKey(member.self().getKey());
 
         assertThatThrownBy(() -> empty("joiner", "localhost").run(Optional.of(token.build())))
-                .hasMessageContaining("another reason");
+                .hasMessageContaining("attempt 2");
         assertThat(incarnations).hasSize(2).doesNotHaveDuplicates();
     }
 

@@ -10,7 +10,6 @@ import io.kvasir.cli.option.Output;
 import io.kvasir.cli.table.KeyArgument;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.KvasirClient;
-import io.kvasir.control.recovery.ClusterRecovery;
 import io.kvasir.model.Plural;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -119,7 +118,7 @@ public final class RecoverClusterCommand implements Callable<Integer> {
         result.getRisksList().forEach(risk -> out.println("risk: " + risk));
         if (result.getRecovered()) {
             out.println(
-                    result.getRisksList().stream().anyMatch(ClusterRecovery::concernsQuorum)
+                    result.getQuorumRisksCount() > 0
                             ? "next: kvasir partition recover --all"
                             : "next: kvasir cluster health --wait 120");
         } else {

@@ -5,6 +5,8 @@ import io.grpc.StatusRuntimeException;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.tls.MissingRoleException;
+import io.kvasir.proto.tls.Role;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Objects;
@@ -98,8 +100,7 @@ public final class Endpoints {
 
     private static Optional<String> certificate(List<Throwable> causes) {
         for (Throwable cause : causes) {
-            if (cause instanceof CertificateException
-                    && String.valueOf(cause.getMessage()).endsWith("OU=member")) {
+            if (cause instanceof MissingRoleException missing && missing.role() == Role.MEMBER) {
                 return Optional.of(
                         "must be a control plane, for direct mode with TLS ("
                                 + cause.getMessage()

@@ -31,16 +31,23 @@ class FailureCausesTest {
                     """
                     ENTRY_TOO_LARGE | LIMIT_EXCEEDED | the write and its index, stream and token records exceed 524288 bytes, the limit of one log entry; nothing happened
                     OPERAND_TYPE | INVALID_ARGUMENT | An operand in the update expression has an incorrect data type
-                    NO_CREDENTIALS | PERMISSION_DENIED | User: arn:aws:iam::000000000000:user/anonymous is not authorized to perform: dynamodb:GetItem on resource: *
                     EMPTY_KEY | INVALID_ARGUMENT | One or more parameter values are not valid. The AttributeValue for a key attribute cannot contain an empty string value. Key: id
-                    NONE | PERMISSION_DENIED | User: arn:aws:iam::000000000000:user/anonymous2 is not authorized to perform: dynamodb:GetItem on resource: *
                     NONE | INVALID_ARGUMENT | the limit of one log entry
                     """)
-    void understandsServersThatSendNoCause(FailureCause cause, ErrorCode code, String message) {
-        ErrorDetail old =
-                ErrorDetail.newBuilder().setCode(code.number()).setMessage(message).build();
+    void recognizesTheCauseOfAStoredOutcome(FailureCause cause, ErrorCode code, String message) {
+        assertThat(FailureCause.ofReleasedText(code, message)).isEqualTo(cause);
+    }
 
-        assertThat(Errors.fromWire(old).cause()).isEqualTo(cause);
+    @Test
+    void recognizesAFailedCallBackOfTheLastRelease() {
+        ErrorDetail released =
+                ErrorDetail.newBuilder()
+                        .setCode(ErrorCode.PRECONDITION_FAILED.number())
+                        .setMessage(
+                                "the cluster cannot reach this process at db1, on the ports [7501]")
+                        .build();
+
+        assertThat(Errors.fromWire(released).cause()).isEqualTo(FailureCause.UNREACHABLE);
     }
 
     @Test

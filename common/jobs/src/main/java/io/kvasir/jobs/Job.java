@@ -6,6 +6,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.StoredJob;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -13,6 +14,8 @@ import java.util.UUID;
 public record Job(StoredJob stored) {
     /// Leaves space for the other fields in one item.
     public static final int STATE_BYTES_MAX = 350 * 1024;
+
+    private static final String CODE_END = ": ";
 
     /// The identity of a job.
     public record Key(String kind, String id) {}
@@ -83,6 +86,16 @@ public record Job(StoredJob stored) {
     /// The reason why the job or its last attempt failed; otherwise empty.
     public String error() {
         return stored.getError();
+    }
+
+    /// The code of [#error], for the kinds of jobs that store theirs as `CODE: MESSAGE`.
+    public String errorCode() {
+        return error().split(CODE_END, 2)[0];
+    }
+
+    /// The rest of an error that has an [#errorCode].
+    public String errorMessage() {
+        return List.of(error().split(CODE_END, 2)).getLast();
     }
 
     public long done() {

@@ -152,20 +152,18 @@ class WriteRoutingTest {
     }
 
     @Test
-    void passesOnTheCauseOfANodeAndRecognizesThatOfAReleasedOne() {
-        StorageError.Builder error =
-                StorageError.newBuilder().setCode(ErrorCode.LIMIT_EXCEEDED.number());
-        StorageError typed = error.clone().setCause(FailureCause.ENTRY_TOO_LARGE.number()).build();
-        StorageError released =
-                error.setMessage("exceed 9 bytes, the limit of one log entry").build();
-
-        for (StorageError each : List.of(typed, released)) {
-            for (int i = 1; i <= 3; i++) {
-                cluster.node(i).onWrite(_ -> WriteResponse.newBuilder().setError(each).build());
-            }
-            assertThat(failure(core.data().put(put(ITEM, ""), within(5_000))).cause())
-                    .isEqualTo(FailureCause.ENTRY_TOO_LARGE);
+    void passesOnTheCauseOfANode() {
+        StorageError error =
+                StorageError.newBuilder()
+                        .setCode(ErrorCode.LIMIT_EXCEEDED.number())
+                        .setCause(FailureCause.ENTRY_TOO_LARGE.number())
+                        .build();
+        for (int i = 1; i <= 3; i++) {
+            cluster.node(i).onWrite(_ -> WriteResponse.newBuilder().setError(error).build());
         }
+
+        assertThat(failure(core.data().put(put(ITEM, ""), within(5_000))).cause())
+                .isEqualTo(FailureCause.ENTRY_TOO_LARGE);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.proto.v1.ServerProgress.Delay;
 import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.config.Progress;
 import java.util.Comparator;
@@ -53,17 +54,7 @@ public record ConfigRollout(List<CheckedServer> servers) {
                         servers.stream()
                                 .sorted(Comparator.comparing(each -> each.server().getAlive())))
                 .filter(each -> roles.contains(each.server().getRole()))
-                .map(each ->
-                        ServerProgress.newBuilder()
-                                .setRole(each.server().getRole())
-                                .setId(each.server().getId())
-                                .setAddress(each.server().getGrpcAddress())
-                                .setProblem(
-                                        problem(
-                                                each,
-                                                part.apply(each.check().getConfig()),
-                                                version))
-                                .build())
+                .map(each -> progress(each, part.apply(each.check().getConfig()), version))
                 .forEach(each ->
                         all.put(List.of(each.getRole(), each.getId(), each.getAddress()), each));
         return List.copyOf(all.values());
@@ -86,14 +77,24 @@ public record ConfigRollout(List<CheckedServer> servers) {
                                 SelfCheck.getDefaultInstance()));
     }
 
-    private static String problem(CheckedServer server, DocumentState state, long version) {
+    private static ServerProgress progress(
+            CheckedServer server, DocumentState state, long version) {
+        ServerProgress.Builder progress =
+                ServerProgress.newBuilder()
+                        .setRole(server.server().getRole())
+                        .setId(server.server().getId())
+                        .setAddress(server.server().getGrpcAddress());
         if (!server.server().getAlive()) {
-            return Progress.UNREACHED;
+            progress.setDelay(Delay.UNREACHED).setProblem(Progress.UNREACHED);
+        } else if (!server.check().hasConfig()) {
+            progress.setProblem("does not have the setting cluster-config");
+        } else if (state.getVersion() < version) {
+            progress.setDelay(Delay.BEHIND).setProblem(Progress.BEHIND);
+        } else {
+            progress.setDelay(state.getApplying() ? Delay.APPLYING : Delay.NONE)
+                    .setProblem(state.getProblem());
         }
-        if (!server.check().hasConfig()) {
-            return "does not have the setting cluster-config";
-        }
-        return state.getVersion() < version ? Progress.BEHIND : state.getProblem();
+        return progress.build();
     }
 
     /// Returns an explanation if a recovery has lost the latest users: a node has seen a newer
@@ -137,8 +138,7 @@ public record ConfigRollout(List<CheckedServer> servers) {
                                 new ConfigRollout(following).ofSettings(_ -> true, settings))
                         .flatMap(List::stream)
                         .filter(each ->
-                                !each.getProblem().isEmpty()
-                                        && !each.getProblem().equals(Progress.UNREACHED))
+                                !each.getProblem().isEmpty() && each.getDelay() != Delay.UNREACHED)
                         .map(each ->
                                 each.getRole() + " " + each.getId() + ": " + each.getProblem());
         List<String> found =

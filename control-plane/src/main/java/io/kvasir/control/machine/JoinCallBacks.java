@@ -5,7 +5,8 @@ import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.FailureCause;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.internal.v1.AdmitRequest;
 import io.kvasir.proto.internal.v1.MachineAddress;
 import io.kvasir.runtime.port.CallBackPorts;
@@ -55,9 +56,11 @@ public final class JoinCallBacks {
                                                 Thread::startVirtualThread))
                         .join();
         if (!unreachable.isEmpty()) {
-            throw new RequestFailedException(
-                    ErrorCode.PRECONDITION_FAILED,
-                    CallBackPorts.advice("the cluster", at.getHost(), unreachable));
+            throw RequestFailure.of(
+                            ErrorCode.PRECONDITION_FAILED,
+                            CallBackPorts.advice("the cluster", at.getHost(), unreachable))
+                    .withCause(FailureCause.UNREACHABLE)
+                    .toException();
         }
     }
 }

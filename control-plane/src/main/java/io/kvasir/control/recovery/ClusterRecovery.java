@@ -44,13 +44,10 @@ public record ClusterRecovery(
     /// Leaves room in a log entry for one more table of any size.
     private static final int PART_BYTES = 128 << 10;
 
-    static final String UNREPORTED = " have not reported; ";
-    static final String PARTITION_RECOVERY = "`kvasir partition recover` afterwards";
-
-    /// Whether a risk of the findings is only that nodes are missing, or that partitions have no
-    /// quorum. Any other risk concerns the tables.
-    public static boolean concernsQuorum(String risk) {
-        return risk.contains(UNREPORTED) || risk.endsWith(PARTITION_RECOVERY);
+    /// Adds a risk that is only that nodes are missing, or that partitions have no quorum. Any
+    /// other risk concerns the tables.
+    static void addQuorumRisk(RecoverClusterResponse.Builder findings, String risk) {
+        findings.addRisks(risk).addQuorumRisks(risk);
     }
 
     /// The commands that carry out the plan, in order.
@@ -177,11 +174,11 @@ public record ClusterRecovery(
             missing.remove(node.id());
         }
         if (!missing.isEmpty()) {
-            findings.addRisks(
+            addQuorumRisk(
+                    findings,
                     "nodes "
                             + missing
-                            + UNREPORTED
-                            + "start them, or make sure that they are stopped");
+                            + " have not reported; start them, or make sure that they are stopped");
         }
         return nodes.values();
     }

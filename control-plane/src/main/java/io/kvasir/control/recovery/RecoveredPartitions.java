@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// The partition map, rebuilt from the replicas that nodes hold. Nodes keep executing their last
 /// assignments, so the splits and merges in those are recorded too, and end as they would have.
 final class RecoveredPartitions {
+    private static final String PARTITION_RECOVERY = "`kvasir partition recover` afterwards";
+
     private static final String REASON = "begun before the control plane was recovered";
 
     /// How far new partition ids lie above the highest reported one. A node that has not reported
@@ -131,12 +133,13 @@ final class RecoveredPartitions {
             return;
         }
         if (!hasLeader(best)) {
-            findings.addRisks(
+            ClusterRecovery.addQuorumRisk(
+                    findings,
                     best.partition()
                             + " has no leader, and may hold tables that the map lacks; start the nodes of "
                             + best.members()
                             + ", or run "
-                            + ClusterRecovery.PARTITION_RECOVERY);
+                            + PARTITION_RECOVERY);
         }
         add(best, free, best.members());
     }
@@ -153,10 +156,11 @@ final class RecoveredPartitions {
         for (Survivor each : candidates) {
             KeyRange free = each.report().hasRange() ? freeStart(each.range()) : null;
             if (free != null && !isOlderThan(map, each)) {
-                findings.addRisks(
+                ClusterRecovery.addQuorumRisk(
+                        findings,
                         each.partition()
                                 + " has only damaged replicas; start any missing nodes, or salvage it with "
-                                + ClusterRecovery.PARTITION_RECOVERY);
+                                + PARTITION_RECOVERY);
                 add(
                         each,
                         free,
@@ -238,11 +242,12 @@ final class RecoveredPartitions {
                 .anyMatch(each -> each.detail().getSplitting())) {
             throw changing("a split is creating its new partition");
         }
-        findings.addRisks(
+        ClusterRecovery.addQuorumRisk(
+                findings,
                 "no running node holds the keys "
                         + gap
                         + "; start the missing nodes, or give these keys up with "
-                        + ClusterRecovery.PARTITION_RECOVERY);
+                        + PARTITION_RECOVERY);
         for (var wire : map.getPartitionsList()) {
             Partition old = ClusterCodec.fromWire(wire);
             KeyRange part = old.range().intersection(gap);

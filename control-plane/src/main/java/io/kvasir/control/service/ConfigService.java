@@ -31,8 +31,8 @@ import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ListSettingsRequest;
 import io.kvasir.proto.v1.ListSettingsResponse;
 import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.proto.v1.ServerProgress.Delay;
 import io.kvasir.runtime.config.ClusterSetting;
-import io.kvasir.runtime.config.Progress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -228,8 +228,7 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
         Deadline end = Deadline.after(Math.min(millis, ROLLOUT_MILLIS_MAX), TimeUnit.MILLISECONDS);
         try {
             while (!end.isExpired()
-                    && progress.get().stream()
-                            .anyMatch(each -> each.getProblem().equals(Progress.BEHIND))) {
+                    && progress.get().stream().anyMatch(each -> each.getDelay() == Delay.BEHIND)) {
                 Thread.sleep(ROLLOUT_POLL_MILLIS);
             }
         } catch (InterruptedException e) {

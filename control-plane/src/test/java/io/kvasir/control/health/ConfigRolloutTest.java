@@ -9,8 +9,12 @@ import io.kvasir.proto.internal.v1.DocumentState;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.proto.v1.ServerProgress.Delay;
+import io.kvasir.runtime.config.Progress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigRolloutTest {
     private static CheckedServer server(
@@ -58,6 +62,44 @@ class ConfigRolloutTest {
         assertThat(rollout.problem(held).orElseThrow().getReason())
                 .contains("slow", "older-build")
                 .doesNotContain("cut-off");
+    }
+
+    @Test
+    void saysWhichProblemsEndByWaiting() {
+        ConfigRollout rollout =
+                new ConfigRollout(
+                        List.of(
+                                server("router", "applying", true, withSecrets(5, "busy", true)),
+                                server("router", "failed", true, withSecrets(5, "broken", false)),
+                                server("router", "slow", true, withSecrets(4, "", false)),
+                                server("router", "cut-off", false, withSecrets(4, "", false))));
+        List<ServerProgress> routers = rollout.ofSecrets(5);
+
+        assertThat(routers)
+                .extracting(ServerProgress::getDelay)
+                .containsExactly(Delay.UNREACHED, Delay.APPLYING, Delay.NONE, Delay.BEHIND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "has not confirmed the latest version, BEHIND",
+        "not reached; it keeps its earlier version until it reconnects, UNREACHED",
+        "is testing the archive, APPLYING",
+        "failed the test, NONE"
+    })
+    void understandsTheProblemsOfTheLastRelease(String problem, Delay delay) {
+        assertThat(Progress.delay(ServerProgress.newBuilder().setProblem(problem).build()))
+                .isEqualTo(delay);
+    }
+
+    private static SelfCheck.Builder withSecrets(long version, String problem, boolean isApplying) {
+        SelfCheck.Builder check = at(0);
+        check.getConfigBuilder()
+                .getSecretsBuilder()
+                .setVersion(version)
+                .setProblem(problem)
+                .setApplying(isApplying);
+        return check;
     }
 
     @Test

@@ -166,6 +166,7 @@ class ClusterRecoveryTest {
                         "p1 has no leader",
                         "no running node holds the keys [09",
                         "[n1, n2] have not reported");
+        assertThat(plan.findings().getQuorumRisksList()).isEqualTo(plan.findings().getRisksList());
         assertThat(run(empty(), plan.commands()).inKeyOrder())
                 .extracting(PartitionEntry::range)
                 .containsExactly(range(0, 9), range(9, 0));

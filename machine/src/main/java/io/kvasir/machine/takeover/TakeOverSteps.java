@@ -1,6 +1,5 @@
 package io.kvasir.machine.takeover;
 
-import io.kvasir.control.recovery.ClusterRecovery;
 import io.kvasir.machine.takeover.ArchiveState.Heartbeat;
 import io.kvasir.proto.v1.MachineStatus;
 import io.kvasir.proto.v1.PartitionRecovery;
@@ -195,7 +194,7 @@ public record TakeOverSteps(TakeOverPlan plan, Set<Consent> consents) {
         }
         List<String> risks =
                 empty.findings().getRisksList().stream()
-                        .filter(risk -> !ClusterRecovery.concernsQuorum(risk))
+                        .filter(risk -> !empty.findings().getQuorumRisksList().contains(risk))
                         .toList();
         return risks.isEmpty() || consents.contains(Consent.TABLE_RISKS)
                 ? new Step.RecoverControlPlane(risks)

@@ -18,6 +18,7 @@ import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.proto.v1.ServerProgress.Delay;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.config.ClusterSecrets;
@@ -293,17 +294,13 @@ public record BackupSetupEditor(
                     secrets.progress(CALL_TIMEOUT).stream()
                             .filter(each ->
                                     !each.getProblem().isEmpty()
-                                            && !each.getProblem().equals(Progress.UNREACHED))
+                                            && Progress.delay(each) != Delay.UNREACHED)
                             .toList();
             if (failing.isEmpty()) {
                 return;
             }
             Optional<ServerProgress> failed =
-                    failing.stream()
-                            .filter(each ->
-                                    !each.getProblem().equals(Progress.BEHIND)
-                                            && !each.getProblem().contains(HeldArchive.TESTING))
-                            .findFirst();
+                    failing.stream().filter(each -> Progress.delay(each) == Delay.NONE).findFirst();
             if (failed.isPresent() || end.isExpired() || Thread.currentThread().isInterrupted()) {
                 ServerProgress router = failed.orElse(failing.getFirst());
                 throw new RequestFailedException(
@@ -315,7 +312,7 @@ public record BackupSetupEditor(
                                         router.getProblem(),
                                         failed.isPresent()
                                                 ? ""
-                                                : "; it needs release 0.6.0 or later, and access to the store"));
+                                                : "; it needs access to the store"));
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

@@ -11,6 +11,8 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.runtime.config.ClusterSecrets;
+import io.kvasir.runtime.config.Progress;
+import io.kvasir.runtime.config.StillApplyingException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -21,9 +23,6 @@ import java.util.function.UnaryOperator;
 /// active setup, and tests a proposed one. A test that is unfinished or has failed is reported as
 /// this router's problem in applying the secrets, and [BackupSetupEditor] polls those reports.
 public final class HeldArchive implements Consumer<Map<String, ByteString>> {
-    /// The problem that a router reports until its test has ended.
-    static final String TESTING = "is testing the archive";
-
     private final Consumer<HeldBackupSetup> router;
     private final UnaryOperator<Archives> guard;
     private final LongSupplier cluster;
@@ -78,7 +77,10 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
                             () -> test(held.getProposed()),
                             Thread.ofVirtual().name("kvasir-archive-test")::start);
         }
-        String outcome = problem.getNow(TESTING);
+        if (!problem.isDone()) {
+            throw new StillApplyingException(Progress.TESTING_ARCHIVE);
+        }
+        String outcome = problem.join();
         if (!outcome.isEmpty()) {
             throw new IllegalStateException(outcome);
         }

@@ -13,6 +13,7 @@ import io.kvasir.jobs.region.Peer;
 import io.kvasir.jobs.region.Region;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
@@ -198,13 +199,8 @@ final class GrpcPeer implements Peer, AutoCloseable {
     }
 
     /// Whether a call with an effect has provably reached none of the region's routers.
-    boolean reachedNobody(RequestFailedException failure) {
-        return failure.code() == ErrorCode.UNAVAILABLE
-                && failure.failure().message().startsWith(unreachable());
-    }
-
-    private String unreachable() {
-        return "region " + name + " is unreachable: ";
+    static boolean reachedNobody(RequestFailedException failure) {
+        return failure.failure().cause() == FailureCause.UNREACHABLE;
     }
 
     /// After a long outage, gRPC would wait up to two minutes before it connects again.
@@ -226,12 +222,18 @@ final class GrpcPeer implements Peer, AutoCloseable {
         }
         RequestFailure failure = Errors.fromStatus(failed.status()).orElse(null);
         if (failure == null) {
-            return new RequestFailedException(
-                    hasEffect && failed.sent() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAVAILABLE,
-                    unreachable()
+            String reason =
+                    "region "
+                            + name
+                            + " is unreachable: "
                             + Objects.requireNonNullElse(
                                     Throwables.getRootCause(failed.status()).getMessage(),
-                                    "the connection was closed"));
+                                    "the connection was closed");
+            return hasEffect && failed.sent()
+                    ? new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, reason)
+                    : RequestFailure.of(ErrorCode.UNAVAILABLE, reason)
+                            .withCause(FailureCause.UNREACHABLE)
+                            .toException();
         }
         String message = ErrorText.line(failure.message());
         // The link's credentials are at fault, not those of this router's client.

@@ -153,7 +153,7 @@ public final class RegionLinker implements AutoCloseable {
                         "another region than the token's has responded");
                 return RegionCards.checked(card);
             } catch (RequestFailedException e) {
-                wasNeverSent &= other.reachedNobody(e);
+                wasNeverSent &= GrpcPeer.reachedNobody(e);
                 if (GrpcPeer.isTransient(e) && attempt < contacts.getRoutersCount()) {
                     continue;
                 }

@@ -29,11 +29,7 @@ final class CurrentTrust extends X509ExtendedTrustManager {
 
     private void checkRole(X509Certificate peer) throws CertificateException {
         if (required.isPresent() && !required.get().isGrantedTo(peer)) {
-            throw new CertificateException(
-                    "the subject '"
-                            + peer.getSubjectX500Principal()
-                            + "' lacks the role OU="
-                            + required.get().unit());
+            throw new MissingRoleException(peer, required.get());
         }
     }
 

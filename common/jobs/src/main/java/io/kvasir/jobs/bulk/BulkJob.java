@@ -47,7 +47,7 @@ public record BulkJob(Job job, BulkState state) {
                             ? BulkOperation.State.COMPLETED_WITH_ERRORS
                             : BulkOperation.State.COMPLETED;
             case FAILED ->
-                    job.error().startsWith(BulkRun.CANCELLED_CODE)
+                    job.errorCode().equals(BulkRun.CANCELLED_CODE)
                             ? BulkOperation.State.CANCELLED
                             : BulkOperation.State.FAILED;
         };

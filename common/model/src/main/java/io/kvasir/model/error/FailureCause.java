@@ -13,7 +13,10 @@ public enum FailureCause {
     /// With `PERMISSION_DENIED`: the caller sent no credentials.
     NO_CREDENTIALS(3),
     /// With `INVALID_ARGUMENT`: a key attribute of the table or of an index is empty.
-    EMPTY_KEY(4);
+    EMPTY_KEY(4),
+    /// With `UNAVAILABLE`: no router of another region could be reached. With
+    /// `PRECONDITION_FAILED`: the ports of a joining machine could not.
+    UNREACHABLE(5);
 
     private final int number;
 
@@ -27,8 +30,11 @@ public enum FailureCause {
 
     /// Decodes the cause of a failure that another process has sent. An unknown number is `NONE`.
     public static FailureCause ofWire(int number, ErrorCode code, String message) {
-        if (number == NONE.number) {
-            return ofReleasedText(code, message);
+        // A control plane of 0.6.0 has no number for this one.
+        if (number == NONE.number
+                && code == ErrorCode.PRECONDITION_FAILED
+                && message.contains(" cannot reach this process at ")) {
+            return UNREACHABLE;
         }
         for (FailureCause each : values()) {
             if (each.number == number) {
@@ -38,14 +44,12 @@ public enum FailureCause {
         return NONE;
     }
 
-    /// Recognizes a cause by its message, where there is no number: servers before 0.6.0 send none,
-    /// and the stored outcome of a write has none. These are the texts of those releases, which do
-    /// not follow later changes of wording.
+    /// Recognizes the cause of a write's stored outcome, whose format has no number. These are the
+    /// texts that releases have stored, which do not follow later changes of wording.
     public static FailureCause ofReleasedText(ErrorCode code, String message) {
         return switch (code) {
             case LIMIT_EXCEEDED ->
                     message.contains("the limit of one log entry") ? ENTRY_TOO_LARGE : NONE;
-            case PERMISSION_DENIED -> message.contains(":user/anonymous ") ? NO_CREDENTIALS : NONE;
             case INVALID_ARGUMENT -> {
                 if (message.startsWith("One or more parameter values are not valid.")) {
                     yield EMPTY_KEY;

@@ -291,7 +291,7 @@ public final class ConfigFollower implements AutoCloseable {
             next.getSettingsBuilder().setProblem(problem);
             if (withUsers) {
                 next.getUsersBuilder().setProblem(problem);
-                next.getSecretsBuilder().setProblem(problem);
+                next.getSecretsBuilder().setProblem(problem).clearApplying();
             }
         }
         log("users", state.getUsers(), next.getUsers());

@@ -12,6 +12,7 @@ import io.kvasir.proto.internal.v1.DescribeSecretsRequest;
 import io.kvasir.proto.internal.v1.DocumentState;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
 import io.kvasir.proto.v1.ServerProgress;
+import io.kvasir.proto.v1.ServerProgress.Delay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class FollowedSecrets implements ClusterSecrets {
     /// Calls the watchers that have not applied this version. The follower calls it every second.
     public DocumentState update(ConfigDocument secrets) {
         List<String> problems = new ArrayList<>();
+        boolean isApplying = false;
         for (Watch watch : watches) {
             try {
                 if (watch.applied != secrets.getVersion()) {
@@ -69,11 +71,13 @@ public final class FollowedSecrets implements ClusterSecrets {
                 }
             } catch (RuntimeException e) {
                 problems.add(String.valueOf(e.getMessage()));
+                isApplying |= e instanceof StillApplyingException;
             }
         }
         return DocumentState.newBuilder()
                 .setVersion(secrets.getVersion())
                 .setProblem(String.join("; ", problems))
+                .setApplying(isApplying)
                 .build();
     }
 
@@ -172,8 +176,7 @@ public final class FollowedSecrets implements ClusterSecrets {
         long end = System.nanoTime() + ROLLOUT_MAX.toNanos();
         try {
             while (System.nanoTime() - end < 0
-                    && routers.stream()
-                            .anyMatch(each -> each.getProblem().equals(Progress.BEHIND))) {
+                    && routers.stream().anyMatch(each -> Progress.delay(each) == Delay.BEHIND)) {
                 Thread.sleep(ROLLOUT_POLL);
                 routers = progress(ROLLOUT_MAX);
             }

@@ -24,7 +24,6 @@ public final class CallBackPorts {
     private static final int TIMEOUT_MILLIS = 3_500;
 
     private static final int ADDRESSES_PER_NAME_MAX = 8;
-    private static final String UNREACHABLE = " cannot reach this process at ";
 
     private CallBackPorts() {}
 
@@ -114,16 +113,10 @@ public final class CallBackPorts {
         }
     }
 
-    /// The reason to give to a machine whose ports are unreachable.
+    /// The reason to give to a machine whose ports are unreachable. A joining machine of 0.6.0
+    /// recognizes it by its words.
     public static String advice(String caller, String host, List<Integer> ports) {
-        return caller
-                + UNREACHABLE
-                + "%s, on the ports %s; let the members through this machine's firewall, or pass a --host that leads here"
-                        .formatted(host, ports);
-    }
-
-    /// Whether a rejection is that of [#advice].
-    public static boolean isAdvice(String reason) {
-        return reason.contains(UNREACHABLE);
+        return "%s cannot reach this process at %s, on the ports %s; let the members through this machine's firewall, or pass a --host that leads here"
+                .formatted(caller, host, ports);
     }
 }

@@ -85,7 +85,7 @@ public final class ErrorMapping {
         return canceled(reasons);
     }
 
-    static DynamoDbException canceled(List<CancellationReason> reasons) {
+    public static DynamoDbException canceled(List<CancellationReason> reasons) {
         String codes =
                 reasons.stream()
                         .map(CancellationReason::code)

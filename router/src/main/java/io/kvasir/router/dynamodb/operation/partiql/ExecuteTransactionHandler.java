@@ -42,7 +42,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of ExecuteTransaction: either snapshot reads, or atomic writes and checks.
@@ -285,12 +284,6 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
                                     "DuplicateItem", StatementRunner.DUPLICATE, reason.item())
                             : reason);
         }
-        String codes =
-                reasons.stream()
-                        .map(CancellationReason::code)
-                        .collect(Collectors.joining(", ", "[", "]"));
-        String intro = error.message().substring(0, error.message().lastIndexOf('['));
-        return new DynamoDbException(
-                new DynamoDbError(error.type(), intro + codes, error.item(), reasons));
+        return ErrorMapping.canceled(reasons);
     }
 }

@@ -135,10 +135,13 @@ final class TransferDescriptions {
         if (job.status() == Job.Status.SUCCEEDED) {
             return outcome.put(status, "COMPLETED");
         }
-        String[] error = job.error().split(": ", 2);
-        return outcome.put(status, error[0].equals(Transfers.CANCELLED) ? "CANCELLED" : "FAILED")
-                .put("FailureCode", error[0])
-                .put("FailureMessage", (error[1] + "\n" + String.join("\n", details)).strip());
+        return outcome.put(
+                        status,
+                        job.errorCode().equals(Transfers.CANCELLED) ? "CANCELLED" : "FAILED")
+                .put("FailureCode", job.errorCode())
+                .put(
+                        "FailureMessage",
+                        (job.errorMessage() + "\n" + String.join("\n", details)).strip());
     }
 
     /// Converts a parsed request back to JSON, with its members in a fixed order.
