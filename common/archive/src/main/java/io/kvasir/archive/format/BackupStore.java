@@ -212,6 +212,11 @@ public final class BackupStore {
             names = listFirst(directory, DELETIONS_PER_LISTING);
             names.forEach(name -> delete(directory + name));
         } while (names.size() == DELETIONS_PER_LISTING);
+        try {
+            store.deleteFolders(directory);
+        } catch (IOException e) {
+            throw failed(e);
+        }
     }
 
     private byte[] frame(String name, byte[] object) {

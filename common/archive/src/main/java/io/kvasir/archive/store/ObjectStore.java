@@ -70,6 +70,12 @@ public interface ObjectStore extends AutoCloseable {
     /// Deletes an object, if it exists.
     void delete(String key) throws IOException;
 
+    /// Deletes the objects with which other tools have marked a directory, or one below it.
+    /// Listings omit them.
+    ///
+    /// @param directory ends in a slash, and has no other objects left
+    default void deleteFolders(String directory) throws IOException {}
+
     @Override
     default void close() {}
 }

@@ -1,5 +1,6 @@
 package io.kvasir.archive.store;
 
+import com.google.common.base.Strings;
 import com.google.common.hash.Hashing;
 import io.kvasir.files.TimedFiles;
 import java.io.ByteArrayInputStream;
@@ -8,6 +9,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -15,6 +17,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -37,11 +42,20 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /// An object store under a prefix of an S3 bucket.
+///
+/// It hides two differences between stores. For a missing object, some respond with 403, or with a
+/// 404 that has no error code. Wrong credentials and proxies cause the same responses, so those
+/// mean "missing" only if a listing confirms it. And some tools write *folder objects*, whose only
+/// purpose is to show a directory. Listings omit them.
 final class S3ObjectStore implements ObjectStore {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -49,6 +63,8 @@ final class S3ObjectStore implements ObjectStore {
     private static final int CALL_TIMEOUTS = 4;
 
     private static final int CREDENTIALS_BYTES_MAX = 1 << 20;
+
+    private static final int PAGE_KEYS_MAX = 1000;
 
     private final S3Client client;
     private final String bucket;
@@ -156,7 +172,7 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public InputStream open(String key) throws IOException {
         var body =
-                call(
+                onObject(
                         "read",
                         key,
                         () ->
@@ -197,121 +213,188 @@ final class S3ObjectStore implements ObjectStore {
                         "list",
                         prefix,
                         () ->
-                                client
-                                        .listObjectsV2Paginator(list ->
-                                                list.bucket(bucket)
-                                                        .prefix(
-                                                                root
-                                                                        + ObjectKeys.checkPrefix(
-                                                                                prefix)))
-                                        .contents()
-                                        .stream()
-                                        .filter(object -> !object.key().endsWith("/"))
+                                entries(listing(prefix))
                                         .limit(LIST_ENTRIES_MAX + 1L)
-                                        .map(this::entry)
                                         .sorted(Comparator.comparing(Entry::key))
                                         .toList());
         ObjectKeys.checkListing(prefix, entries.size());
         return entries;
     }
 
-    private Entry entry(S3Object object) {
-        return new Entry(
-                object.key().substring(root.length()),
-                object.size(),
-                Objects.toString(object.eTag(), "").replace("\"", ""));
-    }
-
     @Override
     public List<String> firstKeys(String directory, int limit) throws IOException {
-        String prefix = root + ObjectKeys.checkPrefix(directory);
+        var request = listing(directory).maxKeys(Math.clamp(limit, 1, PAGE_KEYS_MAX));
         return call(
                 "list",
                 directory,
-                () -> {
-                    var pages =
-                            client.listObjectsV2Paginator(
-                                    list -> list.bucket(bucket).prefix(prefix));
-                    return pages.contents().stream()
-                            .map(object -> object.key().substring(root.length()))
-                            .limit(limit)
-                            .sorted()
-                            .toList();
-                });
+                () -> entries(request).map(Entry::key).limit(limit).sorted().toList());
     }
 
     @Override
     public List<String> keysAfter(String directory, String after, int limit) throws IOException {
-        String prefix = root + ObjectKeys.checkPrefix(directory);
         return call(
                 "list",
                 directory,
-                () -> {
-                    var pages =
-                            client.listObjectsV2Paginator(list ->
-                                    list.bucket(bucket).prefix(prefix).startAfter(root + after));
-                    return pages.contents().stream()
-                            .map(object -> object.key().substring(root.length()))
-                            // A store may ignore the start.
-                            .filter(key -> key.compareTo(after) > 0 && !key.endsWith("/"))
-                            .limit(limit)
-                            .toList();
-                });
+                () ->
+                        entries(listing(directory).startAfter(root + after))
+                                .map(Entry::key)
+                                // A store may ignore the start.
+                                .filter(key -> key.compareTo(after) > 0)
+                                .limit(limit)
+                                .toList());
     }
 
     @Override
     public List<String> directories(String prefix) throws IOException {
-        String parent = root + ObjectKeys.checkPrefix(prefix);
+        int start = root.length() + prefix.length();
         List<String> names =
                 call(
                         "list",
                         prefix,
                         () ->
-                                client
-                                        .listObjectsV2Paginator(list ->
-                                                list.bucket(bucket).prefix(parent).delimiter("/"))
-                                        .commonPrefixes()
-                                        .stream()
+                                listed(
+                                                listing(prefix).delimiter("/"),
+                                                ListObjectsV2Response::commonPrefixes)
+                                        .map(CommonPrefix::prefix)
+                                        .map(child -> child.substring(start, child.length() - 1))
+                                        .filter(name -> !name.isEmpty())
                                         .limit(LIST_ENTRIES_MAX + 1L)
-                                        .map(child ->
-                                                child.prefix()
-                                                        .substring(
-                                                                parent.length(),
-                                                                child.prefix().length() - 1))
                                         .sorted()
                                         .toList());
         ObjectKeys.checkListing(prefix, names.size());
         return names;
     }
 
+    private ListObjectsV2Request.Builder listing(String prefix) {
+        return ListObjectsV2Request.builder()
+                .bucket(bucket)
+                .prefix(root + ObjectKeys.checkPrefix(prefix));
+    }
+
+    private Stream<Entry> entries(ListObjectsV2Request.Builder request) {
+        return listed(request, ListObjectsV2Response::contents)
+                .filter(object -> !isFolder(object.key()))
+                .map(object ->
+                        new Entry(
+                                object.key().substring(root.length()),
+                                object.size(),
+                                Objects.toString(object.eTag(), "").replace("\"", "")));
+    }
+
+    /// The second form is Hadoop's.
+    private static boolean isFolder(String key) {
+        return key.endsWith("/") || key.endsWith("_$folder$");
+    }
+
+    /// Requests the pages as they are consumed. The SDK would take a truncated page without a token
+    /// for the last one, and a restore would then miss objects.
+    private <T> Stream<T> listed(
+            ListObjectsV2Request.Builder request, Function<ListObjectsV2Response, List<T>> part) {
+        return client.listObjectsV2Paginator(request.build()).stream()
+                .flatMap(page -> {
+                    if (Boolean.TRUE.equals(page.isTruncated())
+                            && Strings.isNullOrEmpty(page.nextContinuationToken())) {
+                        throw SdkClientException.create(
+                                "the listing is truncated, but has no continuation token; the store must support ListObjectsV2");
+                    }
+                    return part.apply(page).stream();
+                });
+    }
+
     @Override
     public void delete(String key) throws IOException {
-        call(
-                "delete",
-                key,
-                () ->
-                        client.deleteObject(
-                                delete -> delete.bucket(bucket).key(root + ObjectKeys.check(key))));
+        try {
+            onObject("delete", key, () -> deleteObject(root + ObjectKeys.check(key)));
+        } catch (NoSuchFileException e) {
+            // AWS reports success for a missing object.
+        }
+    }
+
+    @Override
+    public void deleteFolders(String directory) throws IOException {
+        List<String> folders =
+                call(
+                        "list",
+                        directory,
+                        () ->
+                                listed(listing(directory), ListObjectsV2Response::contents)
+                                        .limit(PAGE_KEYS_MAX)
+                                        .map(S3Object::key)
+                                        .filter(S3ObjectStore::isFolder)
+                                        .toList());
+        for (String folder : folders.reversed()) {
+            try {
+                deleteObject(folder);
+            } catch (S3Exception e) {
+                // A store with real directories may reject this, and they hold no data.
+            } catch (SdkException e) {
+                throw failure("delete", directory, e);
+            }
+        }
+    }
+
+    private DeleteObjectResponse deleteObject(String fullKey) {
+        return client.deleteObject(delete -> delete.bucket(bucket).key(fullKey));
     }
 
     private interface Request<T> {
         T send() throws IOException;
     }
 
+    /// Sends a request for one object. If it is denied although the object is listed, it is sent
+    /// once more, because the object may have been written in between.
+    ///
+    /// @throws NoSuchFileException if the object does not exist
+    private <T> T onObject(String action, String key, Supplier<T> request) throws IOException {
+        for (boolean isRetry = false; ; isRetry = true) {
+            try {
+                return request.get();
+            } catch (NoSuchKeyException e) {
+                throw ObjectKeys.missing(key);
+            } catch (SdkException | UncheckedIOException e) {
+                boolean mayBeMissing =
+                        e instanceof S3Exception s3
+                                && (s3.statusCode() == 403 || s3.statusCode() == 404);
+                if (mayBeMissing && isUnlisted(key)) {
+                    throw ObjectKeys.missing(key);
+                }
+                if (!mayBeMissing || isRetry) {
+                    throw failure(action, key, e);
+                }
+            }
+        }
+    }
+
+    /// False if the listing is denied too.
+    private boolean isUnlisted(String key) throws IOException {
+        try {
+            return call(
+                    "list",
+                    key,
+                    () ->
+                            listed(listing(key).delimiter("/"), ListObjectsV2Response::contents)
+                                    .noneMatch(object -> object.key().equals(root + key)));
+        } catch (AccessDeniedException e) {
+            return false;
+        }
+    }
+
     private <T> T call(String action, String key, Request<T> request) throws IOException {
         try {
             return request.send();
-        } catch (NoSuchKeyException e) {
-            throw ObjectKeys.missing(key);
         } catch (SdkException | UncheckedIOException | IOException e) {
-            String message = "cannot " + action + " " + this + key + ": " + e.getMessage();
-            if (e instanceof software.amazon.awssdk.services.s3.model.NoSuchBucketException) {
-                throw new NoSuchBucketException(message);
-            }
-            throw e instanceof S3Exception s3 && s3.statusCode() == 403
-                    ? new AccessDeniedException(message)
-                    : new IOException(message, e);
+            throw failure(action, key, e);
         }
+    }
+
+    private IOException failure(String action, String key, Exception cause) {
+        String message = "cannot " + action + " " + this + key + ": " + cause.getMessage();
+        if (cause instanceof software.amazon.awssdk.services.s3.model.NoSuchBucketException) {
+            return new NoSuchBucketException(message);
+        }
+        return cause instanceof S3Exception s3 && s3.statusCode() == 403
+                ? new AccessDeniedException(message)
+                : new IOException(message, cause);
     }
 
     @Override
