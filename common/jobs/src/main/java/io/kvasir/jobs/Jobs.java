@@ -67,12 +67,13 @@ public final class Jobs {
     }
 
     /// Stores a fact as a job that has ended, unless it exists.
-    public void record(String kind, String id) {
+    public void record(String kind, String id, Message state) {
         store.put(
                 Job.revised(
                         StoredJob.newBuilder()
                                 .setKind(kind)
                                 .setId(id)
+                                .setState(state.toByteString())
                                 .setCreatedMillis(clock.millis())),
                 "");
     }

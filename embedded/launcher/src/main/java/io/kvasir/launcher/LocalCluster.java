@@ -33,7 +33,7 @@ public final class LocalCluster {
     private static final String ARCHIVES = "archives";
 
     /// The directories that routers create in an archive without backups or exports.
-    private static final Set<String> UNUSED_ARCHIVE = Set.of("maps", ".incoming");
+    private static final Set<String> UNUSED_ARCHIVE = Set.of("maps", ".incoming", ".identity");
 
     private final Path directory;
     private final SequencedMap<String, ServerProcess> servers;

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -26,17 +27,67 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /// An object store with one file per object. It follows no symbolic link below its root.
+///
+/// The root may be a mount point, and the volume can go away between any two system calls. So no
+/// check before a write can keep it out of the bare mount point. Instead, a volume has an
+/// *identity*, the empty directory `.identity/ID`, and the store of [#onVolume] reaches every file
+/// by the path `ROOT/.identity/ID/../../KEY`. The kernel resolves that only while the volume is
+/// there.
 public final class DirectoryObjectStore implements ObjectStore {
     /// Holds objects until they are complete.
     private static final String INCOMING = ".incoming";
 
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
+    private static final String IDENTITIES = ".identity";
+
     private final Path root;
+
+    /// The path by which the root is accessed.
+    private final Path base;
 
     /// @param root created by the first write
     public DirectoryObjectStore(Path root) {
         this.root = root.toAbsolutePath().normalize();
+        this.base = this.root;
+    }
+
+    private DirectoryObjectStore(Path root, Path base) {
+        this.root = root;
+        this.base = base;
+    }
+
+    /// Returns a store that changes nothing while the root lacks this identity. Its writes then
+    /// fail, but it appears empty, so ask [#hasIdentity] after each call.
+    public DirectoryObjectStore onVolume(String identity) {
+        return new DirectoryObjectStore(root, pathOf(identity).resolve("../.."));
+    }
+
+    /// The directory that gives the root this identity.
+    public Path pathOf(String identity) {
+        return root.resolve(IDENTITIES).resolve(identity);
+    }
+
+    public boolean hasIdentity(String identity) throws IOException {
+        return attributes(resolve(IDENTITIES + "/" + identity))
+                .filter(BasicFileAttributes::isDirectory)
+                .isPresent();
+    }
+
+    /// One of the root's identities. It has several if they were created at the same time.
+    public Optional<String> identity() throws IOException {
+        return directories(IDENTITIES + "/").stream().findFirst();
+    }
+
+    /// Gives the root a new identity, and returns it.
+    public String identify() throws IOException {
+        String identity = UUID.randomUUID().toString();
+        try {
+            createDirectories(pathOf(identity));
+        } catch (IOException e) {
+            throw cannotWrite(root, e);
+        }
+        return identity;
     }
 
     public Path root() {
@@ -44,10 +95,11 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
 
     /// Whether the directory is missing or empty, like the mount point of a volume that is not
-    /// mounted. This is never true once the store has been written to.
+    /// mounted. This is never true once an object has been written.
     public boolean isBare() throws IOException {
-        try (Stream<Path> children = Files.list(root)) {
-            return children.allMatch(child -> child.endsWith("lost+found"));
+        try (Stream<Path> children = Files.list(base)) {
+            return children.allMatch(
+                    child -> child.endsWith("lost+found") || child.endsWith(INCOMING));
         } catch (NoSuchFileException e) {
             return true;
         }
@@ -66,15 +118,14 @@ public final class DirectoryObjectStore implements ObjectStore {
             DurableFiles.rename(temporary, target);
         } catch (IOException e) {
             var _ = temporary.toFile().delete();
-            throw new IOException(
-                    "cannot write "
-                            + target
-                            + ": "
-                            + (e instanceof AccessDeniedException
-                                    ? "permission denied"
-                                    : e.getMessage()),
-                    e);
+            throw cannotWrite(root.resolve(key), e);
         }
+    }
+
+    private static IOException cannotWrite(Path file, IOException cause) {
+        String reason =
+                cause instanceof AccessDeniedException ? "permission denied" : cause.getMessage();
+        return new IOException("cannot write " + file + ": " + reason, cause);
     }
 
     @Override
@@ -97,7 +148,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private void collect(Path directory, String prefix, List<Entry> entries) throws IOException {
         for (Path child : children(directory)) {
-            String key = root.relativize(child).toString();
+            String key = base.relativize(child).toString();
             BasicFileAttributes file =
                     key.startsWith(prefix) && !key.equals(INCOMING)
                             ? attributes(child).orElse(null)
@@ -133,9 +184,9 @@ public final class DirectoryObjectStore implements ObjectStore {
         addChildren(resolve(ObjectKeys.checkPrefix(directory)), directory, after, paths);
         while (keys.size() < limit && !paths.isEmpty()) {
             String key = paths.remove();
-            BasicFileAttributes file = attributes(root.resolve(key)).orElse(null);
+            BasicFileAttributes file = attributes(base.resolve(key)).orElse(null);
             if (file != null && file.isDirectory()) {
-                addChildren(root.resolve(key), key + "/", after, paths);
+                addChildren(base.resolve(key), key + "/", after, paths);
             } else if (file != null && file.isRegularFile() && key.compareTo(after) > 0) {
                 keys.add(key);
             }
@@ -160,7 +211,8 @@ public final class DirectoryObjectStore implements ObjectStore {
         return children(resolve(ObjectKeys.checkPrefix(prefix))).stream()
                 .filter(child ->
                         Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)
-                                && !child.endsWith(INCOMING))
+                                && !child.endsWith(INCOMING)
+                                && !child.endsWith(IDENTITIES))
                 .map(child -> String.valueOf(child.getFileName()))
                 .sorted()
                 .toList();
@@ -175,11 +227,11 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
 
     private Path resolve(String key) throws IOException {
-        Path file = root.resolve(key);
-        for (Path step = file; !step.equals(root); step = parent(step)) {
+        Path file = base.resolve(key);
+        for (Path step = file; !step.equals(base); step = parent(step)) {
             if (Files.isSymbolicLink(step)) {
                 throw new AccessDeniedException(
-                        root.relativize(step).toString(),
+                        base.relativize(step).toString(),
                         null,
                         "symbolic links in an archive are not followed");
             }
@@ -223,12 +275,20 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
-    private static void createDirectories(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            createDirectories(parent(directory));
-            Files.createDirectories(directory);
-            DurableFiles.syncDirectory(parent(directory));
+    /// Never creates the identity that the base leads through.
+    private void createDirectories(Path directory) throws IOException {
+        if (Files.exists(directory) || (directory.equals(base) && !base.equals(root))) {
+            return;
         }
+        createDirectories(parent(directory));
+        try {
+            Files.createDirectory(directory);
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.isDirectory(directory)) {
+                throw e;
+            }
+        }
+        DurableFiles.syncDirectory(parent(directory));
     }
 
     private static Path parent(Path file) {

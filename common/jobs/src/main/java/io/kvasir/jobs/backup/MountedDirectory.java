@@ -1,8 +1,6 @@
 package io.kvasir.jobs.backup;
 
 import com.google.common.base.Throwables;
-import com.google.common.hash.Hashing;
-import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.archive.store.DirectoryObjectStore;
@@ -11,7 +9,6 @@ import io.kvasir.jobs.Jobs;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,18 +25,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// An archive directory whose volume may hang or be absent. Calls fail after a timeout, so that a
-/// job gives up its lease. They also fail if the directory is empty although the cluster has
-/// written to it, because new objects would land on the router's own disk.
+/// job gives up its lease. They also fail unless the directory is on its [ArchiveVolume].
 public final class MountedDirectory implements ObjectStore {
-    private static final String KIND = "archive";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /// A thread that hangs in the file system cannot be stopped.
     private static final int THREADS_MAX = 64;
 
-    private final ObjectStore directory;
-    private final Callable<Boolean> isBare;
-    private final Jobs jobs;
+    private final DirectoryObjectStore directory;
+    private final ArchiveVolume volume;
+    private final Consumer<Path> rootCheck;
     private final Duration timeout;
     private final ExecutorService threads =
             new ThreadPoolExecutor(
@@ -49,12 +44,12 @@ public final class MountedDirectory implements ObjectStore {
                     TimeUnit.MINUTES,
                     new SynchronousQueue<>(),
                     Thread.ofPlatform().daemon().name("kvasir-archive-", 0).factory());
-    private volatile boolean isRecorded;
 
-    MountedDirectory(ObjectStore directory, Callable<Boolean> isBare, Jobs jobs, Duration timeout) {
-        this.isBare = isBare;
+    MountedDirectory(
+            DirectoryObjectStore directory, Jobs jobs, Consumer<Path> rootCheck, Duration timeout) {
         this.directory = directory;
-        this.jobs = jobs;
+        this.volume = new ArchiveVolume(directory, jobs);
+        this.rootCheck = rootCheck;
         this.timeout = timeout;
     }
 
@@ -68,38 +63,25 @@ public final class MountedDirectory implements ObjectStore {
                                 archive.store() instanceof DirectoryObjectStore directory
                                         ? new Archive(
                                                 archive.name(),
-                                                of(directory, jobs, rootCheck),
+                                                new MountedDirectory(
+                                                        directory, jobs, rootCheck, TIMEOUT),
                                                 archive.keyFile())
                                         : archive)
                         .toList());
     }
 
-    private static MountedDirectory of(
-            DirectoryObjectStore directory, Jobs jobs, Consumer<Path> rootCheck) {
-        Callable<Boolean> isBare =
-                () -> {
-                    rootCheck.accept(directory.root());
-                    return directory.isBare();
-                };
-        return new MountedDirectory(directory, isBare, jobs, TIMEOUT);
-    }
-
-    /// Copies of the map do not count as use: a cluster without jobs has no table to record it in.
     @Override
     public void put(String key, byte[] content) throws IOException {
-        mounted(() -> {
-            directory.put(key, content);
+        timed(() -> {
+            rootCheck.accept(directory.root());
+            volume.put(key, content);
             return true;
         });
-        if (!isRecorded && !key.startsWith(MapCopies.ROOT)) {
-            jobs.record(KIND, id());
-            isRecorded = true;
-        }
     }
 
     @Override
     public InputStream open(String key) throws IOException {
-        InputStream file = mounted(() -> directory.open(key));
+        InputStream file = mounted(key, store -> store.open(key));
         return new FilterInputStream(file) {
             @Override
             public int read() throws IOException {
@@ -123,49 +105,44 @@ public final class MountedDirectory implements ObjectStore {
 
     @Override
     public byte[] get(String key, int bytesMax) throws IOException {
-        return mounted(() -> directory.get(key, bytesMax));
+        return mounted(key, store -> store.get(key, bytesMax));
     }
 
     @Override
     public List<Entry> list(String prefix) throws IOException {
-        return mounted(() -> directory.list(prefix));
+        return mounted(prefix, store -> store.list(prefix));
     }
 
     @Override
     public List<String> firstKeys(String parent, int limit) throws IOException {
-        return mounted(() -> directory.firstKeys(parent, limit));
+        return mounted(parent, store -> store.firstKeys(parent, limit));
     }
 
     @Override
     public List<String> keysAfter(String parent, String after, int limit) throws IOException {
-        return mounted(() -> directory.keysAfter(parent, after, limit));
+        return mounted(parent, store -> store.keysAfter(parent, after, limit));
     }
 
     @Override
     public List<String> directories(String prefix) throws IOException {
-        return mounted(() -> directory.directories(prefix));
+        return mounted(prefix, store -> store.directories(prefix));
     }
 
     @Override
     public void delete(String key) throws IOException {
-        mounted(() -> {
-            directory.delete(key);
-            return true;
+        mounted(
+                key,
+                store -> {
+                    store.delete(key);
+                    return true;
+                });
+    }
+
+    private <T> T mounted(String key, ArchiveVolume.Access<T> access) throws IOException {
+        return timed(() -> {
+            rootCheck.accept(directory.root());
+            return volume.access(key, access);
         });
-    }
-
-    private <T> T mounted(Callable<T> call) throws IOException {
-        if (timed(isBare) && (isRecorded || jobs.get(KIND, id()).isPresent())) {
-            throw new IOException(
-                    "the archive "
-                            + directory
-                            + " is empty, although this cluster has written to it. Mount its volume, or create any file in it to start a new archive there");
-        }
-        return timed(call);
-    }
-
-    private String id() {
-        return Hashing.sha256().hashString(directory.toString(), StandardCharsets.UTF_8).toString();
     }
 
     private <T> T timed(Callable<T> call) throws IOException {
