@@ -13,6 +13,8 @@ import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.archive.store.StoreAuthorities;
+import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
@@ -288,6 +290,36 @@ class BackupSetupCommandTest {
                 .isZero();
         assertThat(run("backup setup --recovery-file")).isZero();
         assertThat(RecoveryFile.read(file).access().getSecretAccessKey()).isEqualTo("current");
+    }
+
+    @Test
+    void theStoresAuthorityIsKeptUntilTheArchiveMovesToAnotherStore() throws IOException {
+        String endpoint = "?endpoint=https://localhost:" + router.getPort();
+        access =
+                access.toBuilder()
+                        .setLocation("s3://b/p" + endpoint)
+                        .setAccessKeyId("id")
+                        .setSecretAccessKey("secret")
+                        .build();
+        describe("");
+        new RecoveryFile(new ClusterId(2), access).write(file);
+        Path authority = CertificateAuthority.create(directory.resolve("ca")).certificate();
+        List<ByteString> certificates = StoreAuthorities.read("test", authority);
+
+        assertThat(run("backup setup --ca-file " + file + " --recovery-file")).isEqualTo(2);
+        assertThat(run("backup setup --ca-file " + authority + " --recovery-file")).isZero();
+        assertThat(changes.getLast()).contains("authorities:");
+        assertThat(RecoveryFile.read(file).access().getAuthoritiesList())
+                .hasSize(1)
+                .isEqualTo(certificates);
+
+        describe("authorities:'" + TextFormat.escapeBytes(certificates.getFirst()) + "'");
+        assertThat(run("backup setup --rotate-key --recovery-file")).isZero();
+        assertThat(RecoveryFile.read(file).access().getAuthoritiesList()).isEqualTo(certificates);
+
+        assertThat(run("backup setup " + directory.resolve("archive") + " --recovery-file"))
+                .isZero();
+        assertThat(RecoveryFile.read(file).access().getAuthoritiesList()).isEmpty();
     }
 
     @Test

@@ -47,6 +47,7 @@ public final class RebuildCommand implements Callable<Integer> {
 
     @Mixin private Connection connection;
     @Mixin private StoreCredentials credentials = new StoreCredentials();
+    @Mixin private StoreTrust trust = new StoreTrust();
 
     @Parameters(paramLabel = "RECOVERY-FILE")
     private Path file;
@@ -78,6 +79,7 @@ public final class RebuildCommand implements Callable<Integer> {
         RecoveryFile recovery = RecoveryFile.read(file);
         BackupSetup.Builder access = recovery.access().toBuilder().setArchive("to rebuild from");
         credentials.complete(access, screen);
+        trust.complete(access, System.getenv(), screen);
         try (ObjectStore objects = Archive.of(access.build()).store();
                 KvasirClient client = connection.open(SetupCommand.TIMEOUT)) {
             BackupSetupStatus status = client.admin().backupSetup();
@@ -104,6 +106,11 @@ public final class RebuildCommand implements Callable<Integer> {
                 screen.warn(
                         file
                                 + " has other credentials than the cluster; update it with `kvasir backup setup --new-credentials`");
+            }
+            if (!access.getAuthoritiesList().equals(recovery.access().getAuthoritiesList())) {
+                screen.warn(
+                        file
+                                + " lacks the store's certificate authority; update it with `kvasir backup setup`");
             }
             return exitStatus;
         } catch (CorruptArchiveException e) {

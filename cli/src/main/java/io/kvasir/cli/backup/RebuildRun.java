@@ -186,6 +186,8 @@ final class RebuildRun {
                                         .setLocation(access.getLocation())
                                         .setAccessKeyId(access.getAccessKeyId())
                                         .setSecretAccessKey(access.getSecretAccessKey())
+                                        .clearAuthorities()
+                                        .addAllAuthorities(access.getAuthoritiesList())
                                         .build());
         stored = progress;
         attempt = attempt.stored();

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.Callable;
@@ -66,6 +67,7 @@ public final class SetupCommand implements Callable<Integer> {
 
     @Mixin private Connection connection;
     @Mixin private StoreCredentials credentials = new StoreCredentials();
+    @Mixin private StoreTrust trust = new StoreTrust();
 
     @Parameters(
             arity = "0..1",
@@ -217,6 +219,13 @@ public final class SetupCommand implements Callable<Integer> {
                     .setSecretAccessKey(current.getSecretAccessKey());
         }
         credentials.complete(setup, screen);
+        setup.clearAuthorities();
+        // The cluster's are newer than those of a file.
+        Stream.concat(Stream.of(status.getSetup()), files.stream())
+                .filter(each -> StoreTrust.isSameStore(each.getLocation(), setup.getLocation()))
+                .findFirst()
+                .ifPresent(each -> setup.addAllAuthorities(each.getAuthoritiesList()));
+        trust.complete(setup, status.getAcceptsAuthorities() ? System.getenv() : Map.of(), screen);
         return setup.build();
     }
 

@@ -8,7 +8,10 @@ import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.archive.store.StoreProbe;
+import io.kvasir.jobs.CommonLevel;
 import io.kvasir.jobs.backup.Backups;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -23,6 +26,8 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.runtime.config.ClusterSecrets;
 import io.kvasir.runtime.config.Progress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +48,9 @@ import org.slf4j.LoggerFactory;
 /// A setup that one router cannot use would fail its jobs, and a key that one router lacks would
 /// fail its restores. So a change has two steps, each a compare-and-set of the secret `backup`:
 ///
-/// 1. *Propose.* This router checks the archive, and writes a *probe* to it, an unencrypted marker
-///    object. It stores the new setup beside the active one. Every router then tests that it can
-///    use the archive and sees the probe. From then on, it can also decrypt with the proposed key.
+/// 1. *Propose.* This router checks the archive, and writes a [StoreProbe] to it. It stores the new
+///    setup beside the active one. Every router then tests that it can use the archive and sees the
+///    probe. From then on, it can also decrypt with the proposed key.
 /// 2. *Activate*, once all reachable routers have passed their test. The proposal becomes the
 ///    active setup. If a test fails or takes too long, the proposal is withdrawn instead.
 ///
@@ -70,7 +75,13 @@ public record BackupSetupEditor(
     private static final int TEXT_CHARS_MAX = 2048;
 
     public BackupSetupStatus describe() {
-        return status(HeldArchive.parse(secrets.read(CALL_TIMEOUT)));
+        return status(HeldArchive.parse(secrets.read(CALL_TIMEOUT))).toBuilder()
+                .setAcceptsAuthorities(acceptsAuthorities())
+                .build();
+    }
+
+    private boolean acceptsAuthorities() {
+        return new CommonLevel(core.controlPlane()).get().has(Level.STORE_AUTHORITIES);
     }
 
     private BackupSetupStatus status(HeldBackupSetup held) {
@@ -99,6 +110,13 @@ public record BackupSetupEditor(
         HeldBackupSetup before = HeldArchive.parse(secrets.read(CALL_TIMEOUT));
         var _ = status(before);
         BackupSetup valid = validated(wanted, before.getActive());
+        require(
+                valid.getAuthoritiesList().equals(before.getActive().getAuthoritiesList())
+                        || valid.getAuthoritiesCount() == 0
+                        || acceptsAuthorities(),
+                "a certificate authority for the store needs cluster level "
+                        + Level.STORE_AUTHORITIES
+                        + "; finish the upgrade first");
         try (Archives opened = archive.open(valid)) {
             audit.accept(
                     Map.of(
@@ -112,7 +130,9 @@ public record BackupSetupEditor(
                             ? valid
                             : within(caller, () -> resumed(archive.marks(opened, valid), valid));
             ArchiveMarks marks = archive.marks(opened, next);
-            within(caller, () -> prepare(marks, next, isInPlace));
+            StoreProbe probe = archive.probe(opened, next);
+            within(caller, () -> requireAccess(marks, next, isInPlace));
+            perform(caller, probe::write);
             HeldBackupSetup proposal = before.toBuilder().setProposed(next).build();
             try {
                 var _ = replace(before, proposal);
@@ -122,7 +142,7 @@ public record BackupSetupEditor(
                 quietly(() -> replace(proposal, before.toBuilder().clearProposed().build()));
                 throw e;
             } finally {
-                quietly(() -> within(caller, () -> removeProbe(marks, next)));
+                quietly(() -> perform(caller, probe::delete));
             }
             return activate(proposal, marks, caller);
         }
@@ -244,8 +264,8 @@ public record BackupSetupEditor(
         return (archived.hasRebuild() ? all.setRebuild(archived.getRebuild()) : all).build();
     }
 
-    /// Rejects a setup that would lose access to backups, and writes the probe.
-    private boolean prepare(ArchiveMarks marks, BackupSetup next, boolean isInPlace) {
+    /// Rejects a setup that would lose access to backups.
+    private boolean requireAccess(ArchiveMarks marks, BackupSetup next, boolean isInPlace) {
         String remedy = "; pass its key file with --key-file, or the newest recovery file";
         ArchiveMarks.Listing listing = marks.list();
         marks.missingKey(listing)
@@ -276,12 +296,6 @@ public record BackupSetupEditor(
             // Damage must not prevent the rotation of a key that the cluster already holds.
             require(isInPlace && !archive.name().isEmpty(), e.getMessage() + remedy);
         }
-        marks.putProbe(next.getRevision());
-        return true;
-    }
-
-    private static boolean removeProbe(ArchiveMarks marks, BackupSetup next) {
-        marks.deleteProbe(next.getRevision());
         return true;
     }
 
@@ -366,6 +380,23 @@ public record BackupSetupEditor(
 
     private static Optional<ByteString> entry(HeldBackupSetup held) {
         return Optional.of(held.toByteString()).filter(bytes -> !bytes.isEmpty());
+    }
+
+    private interface Write {
+        void run() throws IOException;
+    }
+
+    private void perform(Caller caller, Write write) {
+        within(
+                caller,
+                () -> {
+                    try {
+                        write.run();
+                        return true;
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e.getMessage(), e);
+                    }
+                });
     }
 
     /// Accesses the archive for at most a third of the caller's remaining time.

@@ -7,12 +7,14 @@ import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.archive.store.StoreProbe;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.runtime.config.ClusterSecrets;
 import io.kvasir.runtime.config.Progress;
 import io.kvasir.runtime.config.StillApplyingException;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -88,16 +90,21 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
 
     private String test(BackupSetup proposed) {
         try (Archives opened = open(proposed)) {
-            return marks(opened, proposed).test(proposed.getRevision())
+            return probe(opened, proposed).test()
                     ? ""
                     : "does not see what `kvasir backup setup` wrote to the archive; a directory must be shared by all machines";
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             return "failed the test of `kvasir backup setup`: " + e.getMessage();
         }
     }
 
     Archives open(BackupSetup setup) {
         return guard.apply(Archives.of(Archive.of(setup)));
+    }
+
+    StoreProbe probe(Archives opened, BackupSetup setup) {
+        return new StoreProbe(
+                opened.get("").store(), marks(opened, setup).directory(), setup.getRevision());
     }
 
     ArchiveMarks marks(Archives opened, BackupSetup setup) {

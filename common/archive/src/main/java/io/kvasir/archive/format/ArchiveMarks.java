@@ -1,7 +1,6 @@
 package io.kvasir.archive.format;
 
 import io.kvasir.proto.internal.v1.ArchivedSetup;
-import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -196,33 +195,5 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
 
     public ArchivedSetup readSetup() {
         return archive.getAuthentic(directory() + SETUP, ArchivedSetup.parser());
-    }
-
-    /// Writes the object that [#test] looks for. It is not encrypted.
-    public void putProbe(String revision) {
-        archive.withKeys(ArchiveKeys.NONE).mark(probe(revision));
-    }
-
-    public void deleteProbe(String revision) {
-        archive.delete(probe(revision));
-    }
-
-    /// Writes, lists, reads and deletes an object.
-    ///
-    /// @return whether the store has the probe that another router wrote
-    /// @throws UncheckedIOException if the store fails
-    public boolean test(String revision) {
-        String own = revision + "-" + UUID.randomUUID();
-        putProbe(own);
-        try {
-            var _ = archive.get(probe(own), ArchivedSetup.parser());
-            return archive.list(directory()).contains("probe-" + revision);
-        } finally {
-            deleteProbe(own);
-        }
-    }
-
-    private String probe(String revision) {
-        return directory() + "probe-" + revision;
     }
 }

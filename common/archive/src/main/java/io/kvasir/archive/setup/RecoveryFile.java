@@ -11,13 +11,14 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 
 /// The text file with all that is needed to open a lost cluster's archive. Its lines have the form
 /// `NAME = VALUE`, so that an operator can correct the location or the credentials.
 ///
-/// @param access has only the location, the credentials and the keys
+/// @param access has only the location, the credentials, the authorities and the keys
 public record RecoveryFile(ClusterId cluster, BackupSetup access) {
     private static final int BYTES_MAX = 1 << 20;
     private static final String FORMAT = "kvasir-recovery-file = 1";
@@ -55,6 +56,8 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
                 case "access-key-id" -> access.setAccessKeyId(value);
                 case "secret-access-key" -> access.setSecretAccessKey(value);
                 case "key" -> access.addKeys(key(file, i + 1, value));
+                case "certificate-authority" ->
+                        access.addAuthorities(authority(file, i + 1, value));
                 default -> throw invalid(file, "line " + (i + 1) + " has an unknown name");
             }
         }
@@ -74,6 +77,14 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
         return ByteString.fromHex(value);
     }
 
+    private static ByteString authority(Path file, int line, String value) {
+        try {
+            return ByteString.copyFrom(Base64.getDecoder().decode(value));
+        } catch (IllegalArgumentException e) {
+            throw invalid(file, "the certificate authority in line " + line + " must be in Base64");
+        }
+    }
+
     private static InvalidArgumentException invalid(Path file, String fault) {
         return new InvalidArgumentException(file + " is not a valid recovery file: " + fault);
     }
@@ -91,6 +102,10 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
         }
         for (ByteString key : access.getKeysList()) {
             text.append("\nkey = ").append(HexFormat.of().formatHex(key.toByteArray()));
+        }
+        for (ByteString authority : access.getAuthoritiesList()) {
+            text.append("\ncertificate-authority = ")
+                    .append(Base64.getEncoder().encodeToString(authority.toByteArray()));
         }
         DurableFiles.replace(
                 file.toAbsolutePath(),

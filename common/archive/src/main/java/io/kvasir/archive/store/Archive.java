@@ -18,8 +18,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
@@ -30,7 +28,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
     private static final List<String> FILE_OPTIONS = List.of("key-file");
     private static final List<String> S3_OPTIONS =
-            List.of("endpoint", "region", "credentials", "timeout", "key-file");
+            List.of("endpoint", "region", "credentials", "timeout", "key-file", "ca-file");
     private static final Pattern S3 = Pattern.compile("s3:(?://)?([\\w.-]+)(?:/(.*?))?/*");
 
     /// Parses `file:DIRECTORY` or `s3://BUCKET/PREFIX`, followed by options as in `?a=1&b=2`. Only
@@ -39,7 +37,7 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
     /// @throws InvalidArgumentException if the location is invalid; the message does not quote it,
     ///   because it could hold a secret
     public static Archive parse(String name, String location) {
-        return parse(name, location, Optional.empty());
+        return parse(name, location, BackupSetup.getDefaultInstance());
     }
 
     /// Opens the archive of `kvasir backup setup`, whose keys are not in a file.
@@ -54,21 +52,17 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
             throw invalid(
                     name, "the location must be absolute, and name no file of keys or credentials");
         }
-        if (setup.getAccessKeyId().isEmpty() && setup.getSecretAccessKey().isEmpty()) {
-            return parse(name, location);
+        if (location.matches(".*[?&]ca-file=.*")) {
+            throw invalid(name, "the location must name no ca-file; pass that file with --ca-file");
         }
-        if (!setup.getAccessKeyId().matches("\\p{Graph}+")
-                || !setup.getSecretAccessKey().matches("\\p{Graph}+")) {
+        if (!(setup.getAccessKeyId() + setup.getSecretAccessKey()).isEmpty()
+                && !(setup.getAccessKeyId().matches("\\p{Graph}+")
+                        && setup.getSecretAccessKey().matches("\\p{Graph}+"))) {
             throw invalid(
                     name,
                     "the access key id and its secret must be printable ASCII without spaces");
         }
-        return parse(
-                name,
-                location,
-                Optional.of(
-                        AwsBasicCredentials.create(
-                                setup.getAccessKeyId(), setup.getSecretAccessKey())));
+        return parse(name, location, setup);
     }
 
     /// Reads the keys under `[default]` in an AWS credentials file into a setup.
@@ -87,7 +81,8 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
         }
     }
 
-    private static Archive parse(String name, String location, Optional<AwsCredentials> held) {
+    /// @param held supplies the credentials and authorities, if it has any
+    private static Archive parse(String name, String location, BackupSetup held) {
         String[] parts = location.split("\\?", 2);
         String directory =
                 parts[0].startsWith("file:///")
@@ -130,7 +125,7 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
             String bucket,
             String prefix,
             Map<String, String> options,
-            Optional<AwsCredentials> held) {
+            BackupSetup held) {
         String timeout = options.getOrDefault("timeout", "30s");
         if (!timeout.matches("[1-9][0-9]{0,2}s")) {
             throw invalid(name, "timeout is '" + timeout + "'; it must be from 1s to 999s");
@@ -140,10 +135,16 @@ public record Archive(String name, ObjectStore store, Optional<Path> keyFile) {
                 prefix.isEmpty() ? "" : ObjectKeys.check(prefix) + "/",
                 Optional.ofNullable(options.get("endpoint")).map(url -> endpoint(name, url)),
                 options.getOrDefault("region", "us-east-1"),
-                held.<AwsCredentialsProvider>map(StaticCredentialsProvider::create)
-                        .orElseGet(() ->
-                                S3ObjectStore.provider(
-                                        options.getOrDefault("credentials", "environment"))),
+                held.getAccessKeyId().isEmpty()
+                        ? S3ObjectStore.provider(options.getOrDefault("credentials", "environment"))
+                        : StaticCredentialsProvider.create(
+                                AwsBasicCredentials.create(
+                                        held.getAccessKeyId(), held.getSecretAccessKey())),
+                Optional.ofNullable(options.get("ca-file"))
+                        .map(file ->
+                                StoreAuthorities.read(
+                                        "the option ca-file of archive " + name, Path.of(file)))
+                        .orElse(held.getAuthoritiesList()),
                 Duration.parse("PT" + timeout));
     }
 

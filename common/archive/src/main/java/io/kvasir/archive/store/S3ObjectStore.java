@@ -1,7 +1,9 @@
 package io.kvasir.archive.store;
 
 import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import io.kvasir.files.TimedFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,6 +13,9 @@ import java.net.URI;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.PKIXReason;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Comparator;
@@ -20,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -71,15 +77,25 @@ final class S3ObjectStore implements ObjectStore {
     private final String root;
 
     /// @param root empty, or ending in a slash
+    /// @param authorities see [StoreAuthorities]
     S3ObjectStore(
             String bucket,
             String root,
             Optional<URI> endpoint,
             String region,
             AwsCredentialsProvider credentials,
+            List<ByteString> authorities,
             Duration timeout) {
         this.bucket = bucket;
         this.root = root;
+        UrlConnectionHttpClient.Builder http =
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(CONNECT_TIMEOUT)
+                        .socketTimeout(timeout);
+        if (!authorities.isEmpty()) {
+            TrustManager[] trust = StoreAuthorities.trusting(authorities);
+            http.tlsTrustManagersProvider(() -> trust);
+        }
         S3ClientBuilder builder =
                 S3Client.builder()
                         .region(Region.of(region))
@@ -92,10 +108,7 @@ final class S3ObjectStore implements ObjectStore {
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                         .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-                        .httpClientBuilder(
-                                UrlConnectionHttpClient.builder()
-                                        .connectionTimeout(CONNECT_TIMEOUT)
-                                        .socketTimeout(timeout))
+                        .httpClientBuilder(http)
                         .overrideConfiguration(all ->
                                 all.apiCallTimeout(timeout.multipliedBy(CALL_TIMEOUTS))
                                         .defaultProfileFile(ProfileFile.aggregator().build()));
@@ -392,9 +405,24 @@ final class S3ObjectStore implements ObjectStore {
         if (cause instanceof software.amazon.awssdk.services.s3.model.NoSuchBucketException) {
             return new NoSuchBucketException(message);
         }
+        if (Throwables.getCausalChain(cause).stream().anyMatch(S3ObjectStore::isUnknownAuthority)) {
+            return new IOException(
+                    "cannot %s %s%s: its certificate is not from a trusted authority; pass that authority's certificate with --ca-file to `kvasir backup setup` or `rebuild`, and elsewhere with the location's option ca-file"
+                            .formatted(action, this, key),
+                    cause);
+        }
         return cause instanceof S3Exception s3 && s3.statusCode() == 403
                 ? new AccessDeniedException(message)
                 : new IOException(message, cause);
+    }
+
+    private static boolean isUnknownAuthority(Throwable failure) {
+        return failure instanceof CertPathBuilderException
+                || (failure instanceof CertPathValidatorException invalid
+                        && (invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                                || invalid.getReason()
+                                        == CertPathValidatorException.BasicReason
+                                                .INVALID_SIGNATURE));
     }
 
     @Override

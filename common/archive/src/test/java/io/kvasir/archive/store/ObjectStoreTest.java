@@ -93,6 +93,7 @@ class ObjectStoreTest {
                     a=s3://b?secret=hunter2,                     unknown option
                     a=s3://b?endpoint=http://a:hunter2@localhost, without a user or password
                     a=s3://b?timeout=0s,                         from 1s to 999s
+                    a=s3://b?ca-file=absent.pem,                 certificates in PEM
                     a=file:backups?key-file,                     exactly one value
                     """)
     void rejectsInvalidSettingsWithoutQuotingSecrets(String entry, String message) {

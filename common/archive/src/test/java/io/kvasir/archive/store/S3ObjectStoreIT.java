@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.base.Splitter;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.kvasir.runtime.port.LoopbackPorts;
 import io.kvasir.testkit.S3Server;
 import java.io.IOException;
@@ -17,12 +20,18 @@ import java.net.Socket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +60,9 @@ class S3ObjectStoreIT {
                     .untilAsserted(() -> bucket.put("some/prefix-2/other", new byte[1]));
 
             ObjectStoreTest.checkContract(store);
+            StoreProbe probe = new StoreProbe(store, "maps/1/", "revision");
+            probe.write();
+            assertThat(probe.test()).isTrue();
 
             credentials("wrong-secret");
             assertThatThrownBy(() -> store.list(""))
@@ -138,6 +150,67 @@ class S3ObjectStoreIT {
         assertThat(seen)
                 .containsEntry("X-amz-security-token", "session")
                 .containsEntry("Content-md5", "kAFQmDzST7DWlj99KOF/cg==");
+    }
+
+    @Test
+    void trustsAPrivateAuthorityOnlyIfItIsGiven() throws Exception {
+        KeyStore keys = selfSigned();
+        KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
+        managers.init(keys, "password".toCharArray());
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(managers.getKeyManagers(), null, null);
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        Path file =
+                Files.writeString(
+                        directory.resolve("ca.pem"),
+                        "# A comment\n-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+                                .formatted(
+                                        Base64.getMimeEncoder()
+                                                .encodeToString(
+                                                        keys.getCertificate("store")
+                                                                .getEncoded())));
+
+        try (ScriptedBucket bucket = new ScriptedBucket(server);
+                ObjectStore distrusting = bucket.store();
+                ObjectStore held =
+                        Archive.of(
+                                        bucket.setup()
+                                                .addAllAuthorities(
+                                                        StoreAuthorities.read("test", file))
+                                                .build())
+                                .store();
+                ObjectStore configured =
+                        Archive.parse(
+                                        "test",
+                                        bucket.setup().getLocation()
+                                                + "&ca-file="
+                                                + file
+                                                + "&credentials="
+                                                + credentials("secret"))
+                                .store()) {
+            held.put("key", new byte[1]);
+
+            assertThat(configured.get("key", 1)).hasSize(1);
+            assertThatThrownBy(() -> distrusting.list("")).hasMessageContaining("--ca-file");
+        }
+    }
+
+    private KeyStore selfSigned() throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(
+                Splitter.on(' ')
+                        .splitToList(
+                                "-genkeypair -alias store -keyalg EC -dname CN=store -ext san=ip:127.0.0.1 -keystore keys -storepass password"));
+        Process keytool =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
+        assertThat(keytool.waitFor()).as(output).isZero();
+        return KeyStore.getInstance(directory.resolve("keys").toFile(), "password".toCharArray());
     }
 
     private ObjectStore store(int port, String rest) throws IOException {

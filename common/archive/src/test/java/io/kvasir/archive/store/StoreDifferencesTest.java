@@ -6,16 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.store.ScriptedBucket.Request;
 import io.kvasir.archive.store.ScriptedBucket.Response;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The ways in which S3-compatible stores differ from AWS.
 class StoreDifferencesTest {
@@ -107,5 +114,78 @@ class StoreDifferencesTest {
                 };
 
         assertThatThrownBy(() -> store.list("")).hasMessageContaining("ListObjectsV2");
+    }
+
+    @Test
+    void probePassesOnAStoreThatDiffersHarmlessly() throws IOException {
+        AtomicBoolean isThrottled = new AtomicBoolean(true);
+        bucket.script =
+                request ->
+                        switch (request.verb()) {
+                            case "GET" ->
+                                    request.exists() ? null : Response.error(403, "AccessDenied");
+                            case "DELETE" ->
+                                    request.exists() ? null : Response.error(404, "NoSuchKey");
+                            case "PUT" ->
+                                    request.exists() && isThrottled.getAndSet(false)
+                                            ? Response.error(409, "OperationAborted")
+                                            : null;
+                            default -> null;
+                        };
+        StoreProbe probe = new StoreProbe(store, "maps/1/", "r");
+
+        assertThat(probe.test()).isFalse();
+        probe.write();
+        assertThat(probe.test()).isTrue();
+        probe.delete();
+        assertThat(bucket.objects).isEmpty();
+    }
+
+    static Stream<Arguments> faults() {
+        return Stream.of(
+                fault("none of 4.5 MB", r -> r.bytes() > 1 << 20, Response.error(413, "")),
+                fault(
+                        "cannot read",
+                        r -> r.isMissing("GET"),
+                        Response.error(400, "InvalidRequest")),
+                fault("never written", r -> r.isMissing("GET"), Response.of(200, "<html/>")),
+                fault(
+                        "just written",
+                        r -> r.verb().equals("GET"),
+                        Response.error(404, "NoSuchKey")),
+                fault(
+                        "replaced object",
+                        r -> r.verb().equals("PUT") && r.exists(),
+                        Response.of(200, "")),
+                fault("after its deletion", r -> r.verb().equals("DELETE"), Response.of(204, "")),
+                fault(
+                        "cannot delete",
+                        r -> r.isMissing("DELETE"),
+                        Response.error(400, "InvalidRequest")),
+                ignoring("delimiter", "delimiter"),
+                ignoring("ListObjectsV2", "list-type"));
+    }
+
+    private static Arguments fault(String message, Predicate<Request> when, Response response) {
+        Function<Request, Response> script = request -> when.test(request) ? response : null;
+        return Arguments.of(message, script);
+    }
+
+    private static Arguments ignoring(String message, String parameter) {
+        return fault(message, request -> request.query().remove(parameter) != null, null);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("faults")
+    void probeNamesWhatAStoreLacks(String message, Function<Request, Response> script) {
+        bucket.script = script;
+        StoreProbe probe = new StoreProbe(store, "maps/1/", "r");
+
+        assertThatThrownBy(
+                        () -> {
+                            probe.write();
+                            probe.test();
+                        })
+                .hasMessageContaining(message);
     }
 }

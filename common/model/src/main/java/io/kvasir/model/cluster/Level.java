@@ -118,6 +118,9 @@ public record Level(int value) implements Comparable<Level> {
     /// Token records hold the capacity that their writes have consumed in indexes.
     public static final Level TOKEN_COSTS = REVERTED_DISKS;
 
+    /// The backup setup can hold certificate authorities for its store.
+    public static final Level STORE_AUTHORITIES = REVERTED_DISKS;
+
     /// The level that this build supports.
     public static final Level OF_BUILD = REVERTED_DISKS;
 
