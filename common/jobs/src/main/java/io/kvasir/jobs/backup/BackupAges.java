@@ -9,6 +9,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.routing.map.ClusterMap;
@@ -99,7 +100,7 @@ final class BackupAges {
         Map<String, Long> latest = new HashMap<>();
         List<String> unconfigured = new ArrayList<>();
         List<String> stalled = new ArrayList<>();
-        List<RecoveryStatus> statuses = new ArrayList<>();
+        List<RecoveryJobState> states = new ArrayList<>();
         for (Table table : recovered) {
             var recovery = table.managed().recovery().orElseThrow();
             Optional<Job> own = BackupWatcher.job(jobs, table);
@@ -120,7 +121,7 @@ final class BackupAges {
                                     Math.max(recovery.enabledAt().toEpochMilli(), idleToMs),
                                     Math::max);
             latest.put(table.id(), latestMs);
-            statuses.add(state.getStatus());
+            states.add(state);
             if (!context.stores().containsKey(recovery.archive())) {
                 unconfigured.add(table.name().value());
             } else if (context.nowMs() - Math.max(latestMs, state.getArchivedAtMs())
@@ -130,7 +131,7 @@ final class BackupAges {
                 stalled.add(table.name().value());
             }
         }
-        problems = problems(unconfigured, stalled, statuses);
+        problems = problems(unconfigured, stalled, states);
         publish(continuous, archivedMs, recovered, latest);
     }
 
@@ -139,7 +140,7 @@ final class BackupAges {
     }
 
     private List<HealthProblem> problems(
-            List<String> unconfigured, List<String> stalled, List<RecoveryStatus> statuses) {
+            List<String> unconfigured, List<String> stalled, List<RecoveryJobState> states) {
         List<HealthProblem> found = new ArrayList<>();
         if (!unconfigured.isEmpty()) {
             found.add(
@@ -158,8 +159,31 @@ final class BackupAges {
                                     + " are not being archived",
                             "`kvasir table recovery TABLE` shows the cause; repair it before the change log is trimmed"));
         }
+        List<RecoveryStatus> statuses = states.stream().map(RecoveryJobState::getStatus).toList();
         Reverts.ofTables(statuses, context.nowMs()).ifPresent(found::add);
+        failingExpiry(states).ifPresent(found::add);
         return found;
+    }
+
+    /// Only a warning, because no data is at risk until the archive is full.
+    private static Optional<HealthProblem> failingExpiry(List<RecoveryJobState> states) {
+        List<RecoveryJobState> failing =
+                states.stream().filter(state -> state.getFailedCollections() > 1).toList();
+        if (failing.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> tables = failing.stream().map(state -> state.getStatus().getTable()).toList();
+        return Optional.of(
+                HealthReports.degraded(
+                                "expiry-failing",
+                                "warning: expired objects of %s cannot be deleted from the archive: %s"
+                                        .formatted(
+                                                HealthReports.named("table", tables),
+                                                failing.getFirst().getCollectionError()),
+                                "let the routers delete objects; they retry every hour")
+                        .toBuilder()
+                        .setVerdict(HealthReport.Verdict.HEALTHY)
+                        .build());
     }
 
     private static boolean keepsFailing(Optional<Job> job) {

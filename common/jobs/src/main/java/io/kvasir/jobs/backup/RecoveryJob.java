@@ -22,6 +22,7 @@ import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.internal.v1.ScanState;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,7 +188,7 @@ public final class RecoveryJob implements JobHandler {
         }
         // Garbage is collected first. If the archive is full, archiving throws, and a collection
         // after it would never get to free any space.
-        if (isCollectionDue(state) && collectGarbage(archive, state, lease)) {
+        if (isCollectionDue(state) && collectAndCount(archive, state, lease)) {
             return JobResult.DELETED;
         }
         // The table can have been left to IdleRecoveryJob only if its last segment had no changes.
@@ -462,5 +463,26 @@ public final class RecoveryJob implements JobHandler {
             archive.unregister(known.getTable());
         }
         return live.isEmpty() && remains == TableArchive.Remains.NOTHING;
+    }
+
+    /// Counts the failures for health. The job's own count misses them, because the run after a
+    /// failed collection skips it, and succeeds.
+    private boolean collectAndCount(
+            TableArchive archive, RecoveryJobState.Builder state, Lease lease) {
+        boolean isFinished;
+        try {
+            isFinished = collectGarbage(archive, state, lease);
+        } catch (UncheckedIOException e) {
+            lease.checkpoint(
+                    state.setFailedCollections(state.getFailedCollections() + 1)
+                            .setCollectionError(
+                                    HistoryJob.shortened(String.valueOf(e.getMessage())))
+                            .build());
+            throw e;
+        }
+        if (state.getFailedCollections() > 0) {
+            lease.checkpoint(state.clearFailedCollections().clearCollectionError().build());
+        }
+        return isFinished;
     }
 }

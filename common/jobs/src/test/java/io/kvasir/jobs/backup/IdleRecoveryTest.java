@@ -46,6 +46,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -255,6 +256,47 @@ class IdleRecoveryTest {
         }
         assertThat(objects.list("recovery/table1/manifests/base")).hasSizeBetween(2, 3);
         assertThat(jobs.list(RecoveryJob.KIND, "")).hasSize(1);
+    }
+
+    @Test
+    void healthWarnsWhileGarbageCollectionsKeepFailing() {
+        BackupStore denying =
+                context.store("main")
+                        .guardedBy(() -> {
+                            throw new UncheckedIOException("access denied", new IOException());
+                        });
+        RecoveryJob failing =
+                new RecoveryJob(
+                        new BackupContext(
+                                context.tables(),
+                                logs,
+                                jobs,
+                                new TreeMap<>(Map.of("main", denying)),
+                                new Random(1),
+                                INTERVAL,
+                                _ -> 1));
+        BackupAges ages = new BackupAges(context, () -> map, new SimpleMeterRegistry());
+        List<List<String>> reasons = new ArrayList<>();
+        for (RecoveryJob handler : List.of(failing, failing, new RecoveryJob(context))) {
+            now = now.plus(Duration.ofHours(2));
+            jobs.update(
+                            RecoveryJob.KIND,
+                            TABLE + "/main",
+                            job -> RecoveryJob.state(job).toBuilder().clearIdle().build())
+                    .flatMap(jobs::acquire)
+                    .orElseThrow()
+                    .run(handler);
+            rounds(1);
+            ages.refreshContinuous();
+            reasons.add(ages.problems().stream().map(HealthProblem::getReason).toList());
+        }
+
+        assertThat(reasons.getFirst()).isEmpty();
+        assertThat(reasons.get(1))
+                .singleElement()
+                .asString()
+                .contains("objects of table " + TABLE, "access denied");
+        assertThat(reasons.getLast()).isEmpty();
     }
 
     private void put(int number, int days) {
