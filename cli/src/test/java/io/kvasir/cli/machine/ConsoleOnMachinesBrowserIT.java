@@ -2,26 +2,44 @@ package io.kvasir.cli.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvasir.cli.console.Browser;
 import io.kvasir.cli.console.ConsoleDriver;
+import io.kvasir.client.BulkDelete;
+import io.kvasir.client.DeleteItem;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
+import io.kvasir.client.OutcomeUnknownException;
+import io.kvasir.client.PutItem;
 import io.kvasir.machine.MachineSettings;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.model.item.AttributeValue;
+import io.kvasir.model.item.Item;
+import io.kvasir.model.key.KeySchema;
+import io.kvasir.model.key.KeyType;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -34,6 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
 class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
+    private static final int LAST = Integer.MAX_VALUE;
+
     private final Closing running = new Closing();
 
     /// The machines that have not been killed, by id.
@@ -93,6 +113,172 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
             go("servers");
             see("#machines", "machine-1", "machine-2", "machine-3", "voter");
         }
+    }
+
+    @Test
+    void theBusyTableIsNamedFirst() throws Exception {
+        List<String> tables = List.of("Limited", "Salaries", "Orders", "Pages", "Users");
+        tables.forEach(name -> client.createTable(name, KeySchema.of("id", KeyType.S)));
+        String last =
+                Collections.max(
+                        tables,
+                        Comparator.comparing(
+                                name -> client.admin().table(name).getTable().getKeyspace(),
+                                Integer::compareUnsigned));
+        String names = last + ", \\w+, \\w+ and \\d+ more";
+        logIn("machine-1", "admin", adminKey);
+
+        seeWhile(() -> put(last, 0), "#heat-text", "busiest now: p1 \\(" + names + "\\).*");
+        go("partitions");
+        seeWhile(() -> put(last, 0), "#partitions", "p1\\s+" + names + ".*");
+    }
+
+    @Test
+    void aBulkJobHasItsTableAndTheIdOfItsCommands() throws Exception {
+        client.createTable("Stale", KeySchema.of("id", KeyType.S));
+        IntStream.range(0, 50).forEach(id -> put("Stale", id));
+        String id = client.bulk().delete(BulkDelete.allItems("Stale").maxWriteUnits(1)).getId();
+        try {
+            logIn("machine-1", "admin", adminKey);
+            see("#operations", "Stale", id);
+        } finally {
+            client.bulk().cancel(id);
+        }
+    }
+
+    @Test
+    void invalidRequestsCountAsClientErrors() throws Exception {
+        client.createTable("Keys", KeySchema.of("id", KeyType.S));
+        logIn("machine-1", "admin", adminKey);
+        go("activity");
+
+        seeWhile(
+                () ->
+                        assertThatThrownBy(() ->
+                                        client.delete(
+                                                DeleteItem.from(
+                                                        "Keys",
+                                                        Item.of("di", AttributeValue.of("a")))))
+                                .isInstanceOf(KvasirException.class),
+                "section[aria-label^=Latency]",
+                ".*Client errors.*DeleteItem\\s([0-9.]*[1-9][0-9.]*/s)[^/]*\\s\\1\\s0/s\\s0/s.*");
+    }
+
+    @Test
+    @Order(LAST - 2)
+    void aSplitHasItsReason() throws Exception {
+        client.createTable("Music", KeySchema.of("id", KeyType.S));
+        IntStream.range(0, 20).forEach(id -> put("Music", id));
+        client.admin().split(1, Optional.empty());
+        logIn("machine-1", "admin", adminKey);
+
+        go("operations");
+        eventually(() ->
+                assertThat(text("#ended"))
+                        .containsPattern(
+                                "p2 takes over.*\\s+requested by owner-machine-1\\s+done"));
+        go("activity");
+        see("#events", "requested by owner-machine-1");
+        go("partitions");
+        press("p2");
+        see("dialog", "requested by owner-machine-1");
+    }
+
+    @Test
+    @Order(LAST - 1)
+    void aNewLeaderInventsNoFigures() throws Exception {
+        logIn("machine-1", "admin", adminKey);
+        see("#health", "healthy");
+        String leader =
+                browser.evaluate("import('/console/api.js').then(({ get }) => get('cluster'))")
+                        .get("leader")
+                        .asText();
+        machines.remove(leader).close();
+        logIn(machines.firstEntry().getKey(), "admin", adminKey);
+
+        see("#problems", leader + " (127.0.0.1) is down");
+        String replicas =
+                browser.evaluate("import('/console/api.js').then(({ get }) => get('cluster'))")
+                        .get("partitions")
+                        .asText();
+        eventually(() ->
+                assertThat(text("#nodes tr"))
+                        .matches("(?s)" + leader + ".*down.*\\s" + replicas + "\\s0\\s–\\s.*"));
+        eventually(() -> assertThat(text("#totals")).containsPattern("all replicas\\s+≥"));
+        go("operations");
+
+        until("!main.innerText.includes('Loading')");
+        assertThat(text("main")).doesNotContain("takes over");
+    }
+
+    @Test
+    @Order(LAST)
+    void withoutAQuorumItAgreesWithTheHealthCommand() throws Exception {
+        String survivor = machines.firstEntry().getKey();
+        logIn(survivor, "admin", adminKey);
+        go("nodes/" + survivor);
+        eventually(() -> assertThat(text(".charts")).containsPattern("Busy\\s\\d+%"));
+        while (machines.size() > 1) {
+            machines.pollLastEntry().getValue().close();
+        }
+        List<String> lost =
+                Stream.of("machine-1", "machine-2", "machine-3")
+                        .filter(id -> !id.equals(survivor))
+                        .toList();
+
+        see("#health", "unavailable");
+        eventually(() -> assertThat(text(".charts")).containsPattern("Busy\\s–"));
+        go("");
+        assertThat(text("#totals")).doesNotContain("alive");
+        List<String> printed =
+                machines.get(survivor).run("kvasir cluster health").out().lines().toList();
+        assertThat(printed.getFirst()).isEqualTo("unavailable");
+        // The rest is the cause of the last failed call, which varies.
+        String reason =
+                printed.get(1).substring(0, printed.get(1).indexOf("; tables cannot")).strip();
+        assertThat(reason).contains("affecting table");
+        logIn(survivor, "admin", adminKey);
+        see(
+                "#problems",
+                reason,
+                String.join(", ", lost),
+                printed.get(2).replace("next:", "").replace("`", "").strip());
+        seeLost("#nodes", survivor, lost);
+        go("servers");
+        seeLost("#machines", survivor, lost);
+        for (String page :
+                List.of("", "activity", "tables", "operations", "servers", "partitions")) {
+            go(page);
+            until("!main.innerText.includes('Loading')");
+        }
+    }
+
+    private void seeLost(String list, String survivor, List<String> lost) {
+        eventually(() -> {
+            assertThat(text(list)).containsPattern(survivor + "[\\s–]+reachable");
+            for (String machine : lost) {
+                assertThat(text(list)).containsPattern(machine + "[\\s–]+unreachable");
+            }
+        });
+    }
+
+    /// The first write of cold JVMs on a busy host can time out, and is safe to repeat.
+    private void put(String table, int id) {
+        Item item =
+                Item.of("id", AttributeValue.of("k" + id))
+                        .with("padding", AttributeValue.of("x".repeat(20_000)));
+        Awaitility.await()
+                .atMost(LoopbackMachine.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreException(OutcomeUnknownException.class)
+                .untilAsserted(() -> client.put(PutItem.into(table, item)));
+    }
+
+    private void seeWhile(Runnable load, String selector, String pattern) {
+        eventually(() -> {
+            load.run();
+            assertThat(text(selector).replace("\n", "")).matches(pattern);
+        });
     }
 
     /// Opens the overview on a machine.

@@ -40,14 +40,13 @@ public final class HealthReports {
         return degraded(code, reason, nextStep).toBuilder().setVerdict(Verdict.UNAVAILABLE).build();
     }
 
-    /// The report of a control plane that has no leader, and so knows nothing of the partitions.
+    /// The report of a control plane that reaches no leader. It has no verdict, because that
+    /// depends on the partitions.
     public static HealthReport withoutControlPlane(Deployment deployment) {
+        String cause =
+                "this member reaches no leader; whether the partitions serve is unknown until a router has checked them, as for `kvasir cluster health`";
         return HealthAdvice.fitted(
-                of(
-                        List.of(
-                                noControlPlane(
-                                        "it has no leader; `kvasir cluster health` checks the partitions"))),
-                deployment);
+                HealthReport.newBuilder().addProblems(noControlPlane(cause)).build(), deployment);
     }
 
     public static HealthProblem noControlPlane(String cause) {

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /// The cluster overview document: members, totals, nodes, tables, operations and the last plan's
@@ -42,7 +43,9 @@ record ClusterDocument(
     /// @param self the member that serves the document
     record Members(String self, Optional<String> leader, List<String> all) {}
 
-    private record NodeRow(Node node, NodeHealth health, Figures figures, long silentMillis) {}
+    /// @param figures those of its last report; empty if this leader has received none
+    private record NodeRow(
+            Node node, NodeHealth health, Optional<Figures> figures, long silentMillis) {}
 
     private record Figures(
             int replicas,
@@ -51,14 +54,6 @@ record ClusterDocument(
             NodeCapacity capacity,
             double reads,
             double writes) {
-        static final Figures NONE = new Figures(0, 0, 0, NodeCapacity.UNKNOWN, 0, 0);
-
-        /// The figures to show for a silent node: the stored data of its last report, but no
-        /// leaders and no load.
-        Figures withoutLoad() {
-            return new Figures(replicas, 0, stored, capacity, 0, 0);
-        }
-
         static Figures of(NodeReport report) {
             int leaders = 0;
             long stored = 0;
@@ -102,10 +97,7 @@ record ClusterDocument(
                     new NodeRow(
                             node,
                             health,
-                            report.map(Figures::of)
-                                    .map(last ->
-                                            health == NodeHealth.ALIVE ? last : last.withoutLoad())
-                                    .orElse(Figures.NONE),
+                            report.map(Figures::of),
                             report.map(this::silentMillis).orElse(-1L)));
         }
 
@@ -113,7 +105,8 @@ record ClusterDocument(
             // Unhealthy nodes come first.
             nodes.sort(
                     Comparator.comparing((NodeRow each) -> each.health() == NodeHealth.ALIVE)
-                            .thenComparingLong(each -> -each.figures().stored()));
+                            .thenComparingLong(
+                                    each -> -each.figures().map(Figures::stored).orElse(0L)));
         }
         return Json.object()
                 .put("nodeCount", nodes.size())
@@ -126,9 +119,6 @@ record ClusterDocument(
     }
 
     private Json json(NodeRow each) {
-        Figures figures = each.figures();
-        NodeCapacity capacity = figures.capacity();
-        boolean hasCpuLoad = each.health() == NodeHealth.ALIVE && capacity.cpuLoad().isPresent();
         return Json.object()
                 .put("id", each.node().id().value())
                 .put("zone", each.node().zone())
@@ -149,14 +139,31 @@ record ClusterDocument(
                                                 .get(each.node().id()))
                                 .map(Outlier::describe))
                 .put("silentMs", each.silentMillis())
-                .put("replicas", figures.replicas())
-                .put("leaders", figures.leaders())
-                .put("storedBytes", figures.stored())
-                .put("diskBytes", capacity.diskBytes())
-                .put("diskFreeBytes", capacity.diskFreeBytes())
-                .putIf(hasCpuLoad, "cpuLoad", capacity.cpuLoad().orElse(0))
-                .put("readUnits", figures.reads())
-                .put("writeUnits", figures.writes());
+                .putAll(figures(each));
+    }
+
+    /// Omits the figures that are unknown. A dead node keeps the stored data of its last report,
+    /// but has no leaders and no load.
+    private JsonObject figures(NodeRow each) {
+        Optional<Figures> last = each.figures();
+        Optional<Figures> current = last.filter(_ -> each.health() == NodeHealth.ALIVE);
+        Optional<NodeCapacity> disk =
+                last.map(Figures::capacity).filter(known -> known.diskBytes() > 0);
+        boolean isSeen = each.health() != NodeHealth.UNKNOWN;
+        OptionalDouble cpu =
+                current.map(known -> known.capacity().cpuLoad()).orElse(OptionalDouble.empty());
+        return Json.object()
+                .put(
+                        "replicas",
+                        last.map(Figures::replicas)
+                                .orElseGet(() -> snapshot.state().replicasOn(each.node().id())))
+                .putIf(isSeen, "leaders", current.map(Figures::leaders).orElse(0))
+                .putIfPresent("storedBytes", last.map(Figures::stored))
+                .putIfPresent("diskBytes", disk.map(NodeCapacity::diskBytes))
+                .putIfPresent("diskFreeBytes", disk.map(NodeCapacity::diskFreeBytes))
+                .putIf(cpu.isPresent(), "cpuLoad", cpu.orElse(0))
+                .putIf(isSeen, "readUnits", current.map(Figures::reads).orElse(0.0))
+                .putIf(isSeen, "writeUnits", current.map(Figures::writes).orElse(0.0));
     }
 
     private List<Json> latestOperations() {

@@ -4,6 +4,8 @@ import io.kvasir.control.service.LeaderGate;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Deployment;
 import io.kvasir.proto.HealthReports;
+import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.runtime.http.Page;
 import io.kvasir.runtime.json.Json;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Console implements Page.Source {
     static final String LOGIN = "/console/login";
 
+    private static final int UNAVAILABLE = 503;
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final Pattern ASSET = Pattern.compile("/console/([a-z]+\\.(css|js|svg))");
     static final String API = "/console/api/";
@@ -62,6 +65,7 @@ public final class Console implements Page.Source {
     private final Documents documents;
     private final Peers peers;
     private final RouterLinks routers;
+    private final RouterHealth routerHealth;
     private final DataAccess access;
     private final boolean changesTables;
     private final Deployment deployment;
@@ -77,6 +81,9 @@ public final class Console implements Page.Source {
         this.deployment = deployment;
         this.changesTables = changesTables;
         this.routers = routers;
+        this.routerHealth =
+                new RouterHealth(
+                        routers::checkHealth, Thread::startVirtualThread, System::nanoTime);
         this.access = access;
         this.gate = gate;
         this.documents = documents;
@@ -153,25 +160,44 @@ public final class Console implements Page.Source {
     }
 
     private ApiResponse respond(String name, Map<String, String> query) {
-        if (gate.isLeading()) {
-            return documents.get(name, query);
-        }
-        Optional<String> leader = gate.leader();
-        return leader.isPresent() ? peers.query(leader.get(), name, query) : withoutLeader();
+        Optional<ApiResponse> served =
+                gate.isLeading()
+                        ? Optional.of(documents.get(name, query))
+                        : gate.leader()
+                                .map(leader -> peers.query(leader, name, query))
+                                .filter(response -> response.status() != UNAVAILABLE);
+        served.ifPresent(_ -> routerHealth.forget());
+        return served.orElseGet(this::withoutLeader);
     }
 
     private ApiResponse withoutLeader() {
-        Json health = Json.raw(ProtoJson.print(HealthReports.withoutControlPlane(deployment)));
+        HealthReport health =
+                routerHealth
+                        .latest()
+                        .orElseGet(() -> HealthReports.withoutControlPlane(deployment));
+        String error =
+                gate.leader()
+                        .map(leader -> "the control plane's leader " + leader + " does not respond")
+                        .orElse("the control plane has no leader");
         Json document =
-                Json.object().put("error", "the control plane has no leader").put("health", health);
-        return new ApiResponse(503, document.bytes());
+                Json.object()
+                        .put("error", error)
+                        .put("health", Json.raw(ProtoJson.print(health)))
+                        .put(
+                                "stored",
+                                documents.storedServers(
+                                        routers.reports().stream()
+                                                .map(RouterReport::getServer)
+                                                .toList(),
+                                        health));
+        return new ApiResponse(UNAVAILABLE, document.bytes());
     }
 
     /// Serves a request forwarded by a control plane that believes this one is the leader.
     public ApiResponse servePeer(String name, Map<String, String> query) {
         return gate.isLeading()
                 ? documents.get(name, query)
-                : ApiResponse.failed(503, "the control plane is electing a leader");
+                : ApiResponse.failed(UNAVAILABLE, "the control plane is electing a leader");
     }
 
     private static Optional<Page> resource(String name) {

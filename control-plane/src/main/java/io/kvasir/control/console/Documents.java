@@ -10,6 +10,8 @@ import io.kvasir.control.service.Servers;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.runtime.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,6 +84,13 @@ public final class Documents {
             case "table" -> table(query.getOrDefault("name", ""));
             default -> ApiResponse.failed(404, "there is no document '" + document + "'");
         };
+    }
+
+    /// The servers that this control plane knows of without a leader.
+    Json storedServers(List<ServerInfo> routers, HealthReport health) {
+        return new StoredServersDocument(
+                        cluster.snapshot().state(), self, gate.voters(), routers, health)
+                .json();
     }
 
     private ApiResponse node(String name) {

@@ -1,5 +1,6 @@
 package io.kvasir.control.console;
 
+import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import java.time.Duration;
@@ -70,7 +71,10 @@ public final class HistoryRecorder implements AutoCloseable {
             events.observe(snapshot);
             nodes.observe(snapshot);
             long now = snapshot.nowNanos();
-            if (recorded && now - recordedNanos < period.toNanos()) {
+            // Before all nodes have reported to a new leader, their load would be recorded as none.
+            if ((recorded && now - recordedNanos < period.toNanos())
+                    || snapshot.state().nodes().keySet().stream()
+                            .anyMatch(node -> snapshot.health(node) == NodeHealth.UNKNOWN)) {
                 return;
             }
             HeatColumn column = HeatColumn.of(snapshot);

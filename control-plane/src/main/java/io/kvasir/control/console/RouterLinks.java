@@ -20,6 +20,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ConsoleCall;
+import io.kvasir.proto.internal.v1.ConsoleHealthGrpc;
 import io.kvasir.proto.internal.v1.ConsoleResult;
 import io.kvasir.proto.internal.v1.GetLevelRequest;
 import io.kvasir.proto.internal.v1.GetLevelResponse;
@@ -28,6 +29,7 @@ import io.kvasir.proto.internal.v1.RouterMessage;
 import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ServerInfo;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -197,6 +199,15 @@ public final class RouterLinks
             link.pending.remove(call.getId());
             calls.release();
         }
+    }
+
+    /// Has a router check the cluster's health.
+    ///
+    /// @throws RequestFailedException if none does
+    HealthReport checkHealth() {
+        var method = ConsoleHealthGrpc.getCheckHealthMethod();
+        return method.parseResponse(
+                call(ConsoleCall.newBuilder().setMethod(method.getFullMethodName())).newInput());
     }
 
     private static ConsoleResult unknown() {

@@ -16,15 +16,20 @@ import java.util.Optional;
 
 /// The servers document: the machines of `kvasir start`, and each server with its certificates.
 ///
+/// While `leaderIsNew`, a server that is not `alive` may only have yet to report.
+///
 /// @param voters the ids of the voting control planes
 record ServersDocument(ClusterSnapshot snapshot, List<String> voters, List<CheckedServer> known) {
-    private static final int SERVERS_SHOWN_MAX = 1000;
+    static final int SERVERS_SHOWN_MAX = 1000;
 
     Json json() {
         List<CheckedServer> servers = new ArrayList<>(known);
         servers.addAll(RouterSightings.missingFrom(known));
         servers.sort(Comparator.comparing(ServersDocument::isSound));
+        boolean isLeaderNew =
+                snapshot.observed().isRecent(snapshot.nowNanos(), snapshot.silenceMax());
         return Json.object()
+                .putIf(isLeaderNew, "leaderIsNew", true)
                 .put("machines", machines())
                 .put("serverCount", servers.size())
                 .put(

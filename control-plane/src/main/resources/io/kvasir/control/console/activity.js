@@ -37,7 +37,7 @@ const EVENTS = [
 
 export function activityPage(page) {
   const latency = grid('latency', LATENCY, 'No item requests in the last minute.');
-  page.poll(5000, () => get('latency'), (rows) => latency.show(rows));
+  page.poll(5000, () => get('latency'), (rows) => latency.show(rows), latency.say);
   return [card('Latency by operation, in the worst 5 s of the last minute', null, latency), activity(page)];
 }
 
@@ -46,12 +46,18 @@ export function activity(page, node) {
   const events = grid('events', EVENTS, 'None.');
   const newest = (rows) => rows.filter((each) => !node || each.node === node || each.text?.split(/[^\w.-]+/).includes(node))
     .sort((a, b) => b.at - a.at).slice(0, SHOWN_MAX);
-  const reload = page.poll(3000, () => Promise.all(['events', 'routers', 'cluster'].map((name) => get(name))), ([found, routers, { operations }]) => {
-    const requests = joinSlowRequests(routers.flatMap((report) => report.slowRequests), found.slowRequests);
+  // The routers' slow requests are known without a leader, too.
+  const ofLeader = () => Promise.all([get('events'), get('cluster')]).then(([found, { operations }]) => ({ ...found, operations }), (failure) => ({ failure }));
+  const reload = page.poll(3000, () => Promise.all([get('routers'), ofLeader()]), ([routers, found]) => {
+    const requests = joinSlowRequests(routers.flatMap((report) => report.slowRequests), found.slowRequests ?? []);
     slow.show(newest(requests.filter((each) => each.tables.some(isShown))));
-    const work = operations.filter((each) => each.kind !== 'leader')
-      .map((each) => ({ at: each.endedAt ?? each.begunAt, kind: each.kind, text: summary(each) }));
-    events.show(newest([...found.events.map((each) => (each.kind === 'silent' ? { ...each, kind: 'down' } : each)), ...work]));
-  });
+    if (found.failure) events.say(found.failure.message);
+    else events.show(newest(eventsOf(found)));
+  }, (message) => [slow, events].forEach((list) => list.say(message)));
   return [card('Slow requests', systemSwitch(reload), slow), card('Events', null, events)];
+}
+
+function eventsOf({ events, operations }) {
+  const work = operations.filter((each) => each.kind !== 'leader').map((each) => ({ at: each.endedAt ?? each.begunAt, kind: each.kind, text: summary(each) }));
+  return [...events.map((each) => (each.kind === 'silent' ? { ...each, kind: 'down' } : each)), ...work];
 }

@@ -27,7 +27,7 @@ export function trafficCharts(page, table = '', onTraffic = () => {}) {
   const reload = page.poll(5000, () => get('traffic', { table }), (traffic) => {
     charts.forEach((each) => each.show(traffic));
     onTraffic(traffic);
-  });
+  }, (message) => charts.forEach((each) => each.expire(message)));
   const spans = choice('Time range', { 300: '5 min', 900: '15 min', 3600: '1 hour' }, spanSeconds, (seconds) => {
     spanSeconds = seconds;
     reload();
@@ -36,6 +36,7 @@ export function trafficCharts(page, table = '', onTraffic = () => {}) {
 }
 
 export function chart(page, { title, format, series }) {
+  let failure;
   const area = h('div', { class: 'plot', tabindex: 0, role: 'img', 'aria-label': `${title}. Use the arrow keys to select a time.`, onkeydown: move, onblur: () => point(-10) });
   const legend = h('p', { class: 'keys' });
   const time = h('span', { class: 'quiet' });
@@ -57,8 +58,9 @@ export function chart(page, { title, format, series }) {
 
   function describe({ cursor, data }) {
     const at = cursor.idx ?? data[0].length - 1;
-    fill(time, cursor.idx === at && data[0][at] && clock(data[0][at] * 1000));
-    fill(legend, series.map(([, label, hue], i) => h('span', { class: hue }, `${label} `, h('strong', {}, Number.isFinite(data[i + 1][at]) ? format(data[i + 1][at]) : '–'))));
+    const isOutdated = failure && cursor.idx !== at;
+    fill(time, isOutdated ? failure : cursor.idx === at && data[0][at] && clock(data[0][at] * 1000));
+    fill(legend, series.map(([, label, hue], i) => h('span', { class: hue }, `${label} `, h('strong', {}, !isOutdated && Number.isFinite(data[i + 1][at]) ? format(data[i + 1][at]) : '–'))));
   }
   function point(left) {
     legend.ariaLive = left < 0 ? null : 'polite';
@@ -70,8 +72,16 @@ export function chart(page, { title, format, series }) {
   }
   page.onRestyle(() => plot.setSize({ width: area.clientWidth, height: HEIGHT }));
   page.onLeave(() => plot.destroy());
-  const show = (traffic) => plot.setData([traffic.times.map((ms) => ms / 1000), ...series.map(([name]) => traffic[name])]);
-  return Object.assign(h('div', {}, h('h3', {}, title, time), area, legend), { show });
+  function show(traffic) {
+    failure = undefined;
+    plot.setData([traffic.times.map((ms) => ms / 1000), ...series.map(([name]) => traffic[name])]);
+  }
+  /* Keeps the history, but no longer presents its last values as the current ones. */
+  function expire(reason) {
+    failure = reason;
+    describe(plot);
+  }
+  return Object.assign(h('div', {}, h('h3', {}, title, time), area, legend), { show, expire });
 }
 
 /* A short history fills the width. */

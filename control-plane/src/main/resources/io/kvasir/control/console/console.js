@@ -29,6 +29,7 @@ const PAGES = new Map([
 const troubles = new Map();
 let session;
 let cluster;
+let outage;
 let health;
 let latency = [];
 let page;
@@ -72,8 +73,9 @@ class Page {
     return once;
   }
 
-  onCluster(show) {
-    this.#on(window, 'cluster', () => cluster && show(cluster));
+  /* While the cluster's document is unavailable, `showFailure` must remove what `show` has presented as current. */
+  onCluster(show, showFailure) {
+    this.#on(window, 'cluster', () => (cluster ? show(cluster) : outage && showFailure(outage.message, outage)));
   }
 
   onHealth(show) {
@@ -138,7 +140,9 @@ function strain() {
 
 function showHealth(report, failure) {
   health = report;
-  const verdict = report?.verdict ?? 'unknown';
+  outage = failure;
+  if (failure) cluster = undefined;
+  const verdict = !report || report.verdict === 'VERDICT_UNSPECIFIED' ? 'unknown' : report.verdict;
   const signs = strain();
   const isStrained = verdict === 'HEALTHY' && signs.length > 0;
   byId('health').className = `pill ${isStrained ? 'warn' : tone(verdict)}`;
@@ -165,5 +169,5 @@ new Page().poll(CLUSTER_MS, () => get('cluster'), (latest) => {
   tell('origin', `Updated ${clock(cluster.at)}`);
   showHealth(cluster.health);
 }, (_, failure) => showHealth(failure.health, failure));
-new Page().poll(5000, () => get('latency'), (rows) => { latency = rows; });
+new Page().poll(5000, () => get('latency'), (rows) => { latency = rows; }, () => { latency = []; });
 byId('skip').addEventListener('click', () => byId('title').focus());

@@ -2,7 +2,7 @@
 import { count, percent, span, words } from './format.js';
 
 const TOAST_MS = 6000;
-const TONES = { active: 'good', available: 'good', alive: 'good', healthy: 'good', on: 'good', completed: 'good', failed: 'bad', unavailable: 'bad', down: 'bad', expired: 'bad' };
+const TONES = { active: 'good', available: 'good', alive: 'good', reachable: 'good', healthy: 'good', on: 'good', completed: 'good', failed: 'bad', unavailable: 'bad', down: 'bad', unreachable: 'bad', expired: 'bad' };
 let toastTimer;
 
 export const dark = matchMedia('(prefers-color-scheme: dark)');
@@ -43,7 +43,7 @@ export const search = (label, oninput) => input({ type: 'search', placeholder: l
 export const row = (...children) => h('div', { class: 'row' }, children);
 export const tone = (state) => TONES[words(state)] ?? 'warn';
 export const pill = (state) => h('span', { class: `pill ${tone(state)}` }, words(state));
-export const liveness = (isAlive) => pill(isAlive ? 'alive' : 'down');
+export const reachability = (isReachable) => pill(isReachable === undefined ? 'unknown' : isReachable ? 'reachable' : 'unreachable');
 export const tile = (label, value, note) => h('div', {}, h('dt', {}, label), h('dd', {}, value, note && h('small', {}, ` ${note}`)));
 
 export function card(title, tools, ...content) {

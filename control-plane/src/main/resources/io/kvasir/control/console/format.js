@@ -10,6 +10,11 @@ export function bytes(value) {
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
 }
 
+/* A size as the value and the unit of a tile. */
+export function size(value) {
+  return value === undefined ? ['–'] : bytes(value).split(' ');
+}
+
 export function count(value) {
   return Math.round(value).toLocaleString('en');
 }

@@ -9,7 +9,7 @@ const RAMPS = {
   light: ['#eef0f5', '#ffd993', '#f58a3c', '#c2304a', '#4b0f3d'],
   dark: ['#222837', '#5a2c72', '#c43f6e', '#ff8f4f', '#fff0b8'],
 };
-const state = { heat: null, kind: 'both', at: null };
+const state = { heat: null, kind: 'both', at: null, failure: null };
 
 export function heatMap(page) {
   const canvas = h('canvas', {
@@ -20,7 +20,10 @@ export function heatMap(page) {
     state.kind = kind;
     moveHeat(state.at);
   });
-  page.poll(5000, () => get('heat'), showHeat);
+  page.poll(5000, () => get('heat'), showHeat, (message) => {
+    state.failure = message;
+    readHeat();
+  });
   page.onRestyle(drawHeat);
   return card('Key heat map', kinds, canvas, h('div', { class: 'bar' },
     h('p', { id: 'heat-text', class: 'quiet', 'aria-live': 'polite' }, 'no load recorded yet'),
@@ -119,6 +122,10 @@ function drawLegend(max) {
 
 function readHeat() {
   const heat = state.heat;
+  if (state.failure && !state.at) {
+    tell('heat-text', state.failure);
+    return;
+  }
   if (!heat || heat.rows.length === 0) {
     tell('heat-text', 'no load recorded yet');
     return;
@@ -172,6 +179,7 @@ function keyHeat(event) {
 
 function showHeat(heat) {
   state.heat = heat;
+  state.failure = null;
   if (state.at && (state.at.row >= heat.rows.length || state.at.column >= heat.times.length)) state.at = null;
   drawHeat();
   readHeat();

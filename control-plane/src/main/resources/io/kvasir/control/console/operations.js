@@ -48,7 +48,7 @@ export function summary({ subject, goal, step, reason }) {
 export function operationsPage(page) {
   const ended = grid('ended', ENDED, 'None under this leader of the control plane.', { rowsMax: ROWS_MAX });
   const bulk = grid('bulk', BULK, 'None.', { rowsMax: ROWS_MAX });
-  page.onCluster(({ operations, at }) => ended.show(operations.filter((each) => each.endedAt).map((each) => ({ ...each, now: at }))));
+  page.onCluster(({ operations, at }) => ended.show(operations.filter((each) => each.endedAt).map((each) => ({ ...each, now: at }))), ended.say);
   page.poll(5000, () => call('ListBulkOperations', {}), (found) => bulk.show(found.operations.sort((a, b) => isRunning(b) - isRunning(a)),
     found.lastEvaluatedId ? ['There are older ones: see ', h('code', {}, 'kvasir bulk list'), '.'] : undefined), bulk.say);
   return [card('Cluster operations in progress', null, runningOperations(page, ROWS_MAX, (job) => job.kind !== BULK_KIND)), card('Bulk jobs', null, bulk), card('Recently ended', null, ended)];
@@ -58,11 +58,11 @@ export function runningOperations(page, rowsMax, isListed = () => true) {
   const list = grid('operations', RUNNING, 'None.', { rowsMax });
   let jobs = [];
   page.poll(3000, () => get('routers'), (reports) => {
-    jobs = reports.flatMap(({ server, jobs: own }) => own.filter(isListed).map((job) => ({ ...job, subject: job.table ? [link(`#/tables/${job.table}`, job.table), h('code', { class: 'value quiet' }, job.id)] : job.id, step: `runs on ${server.id}` })));
-  });
+    jobs = reports.filter(({ server }) => server.alive).flatMap(({ server, jobs: own }) => own.filter(isListed).map((job) => ({ ...job, subject: job.table ? [link(`#/tables/${job.table}`, job.table), h('code', { class: 'value quiet' }, job.id)] : job.id, step: `runs on ${server.id}` })));
+  }, () => { jobs = []; });
   page.onCluster(({ operations, operationsRunning, at }) => {
     const running = operations.filter((each) => !each.endedAt).map((each) => ({ ...each, now: at, fraction: each.bytesDone / each.bytesTotal }));
     list.show([...jobs, ...running], running.length < operationsRunning ? `${count(operationsRunning - running.length)} more are not listed.` : undefined);
-  });
+  }, (message) => list.show(jobs, message));
   return list;
 }

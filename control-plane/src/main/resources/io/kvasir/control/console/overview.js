@@ -1,7 +1,7 @@
 /* The overview: health, traffic, nodes and work in progress. */
 import { trafficCharts } from './charts.js';
 import { card, figure, fill, grid, h, link, nodeLink, tile, tone } from './dom.js';
-import { bytes, count, percent, rate, reworded } from './format.js';
+import { bytes, count, percent, rate, reworded, size } from './format.js';
 import { heatMap } from './heat.js';
 import { nodeState } from './node.js';
 import { runningOperations } from './operations.js';
@@ -34,6 +34,9 @@ export function overviewPage(page) {
     fill(totals, tiles(cluster));
     nodes.show(cluster.nodes.map((node) => ({ ...node, version: versions.get(node.id) })).sort((a, b) => isSound(a) - isSound(b)),
       cluster.nodes.length < cluster.nodeCount ? `${cluster.nodes.length} of ${count(cluster.nodeCount)} nodes: those that are down, then the fullest.` : undefined);
+  }, (message, { stored }) => {
+    fill(totals);
+    nodes.show(stored?.servers.filter((server) => server.role === 'node').map((node) => ({ ...node, address: node.grpcAddress })) ?? [], `The figures are unknown: ${message}.`);
   });
   return [problems, totals, trafficCharts(page), card('Nodes', link('#/servers', 'All servers'), nodes), heatMap(page),
     card('Operations in progress', link('#/operations', 'All operations'), runningOperations(page, OPERATIONS_MAX))];
@@ -45,15 +48,17 @@ function problem({ verdict, reason, nextStep }) {
 }
 
 function tiles(cluster) {
-  const sum = (name) => cluster.nodes.reduce((total, node) => total + node[name], 0);
+  const sum = (name) => cluster.nodes.reduce((total, node) => total + (node[name] ?? 0), 0);
+  const bound = (name) => (cluster.nodes.length < cluster.nodeCount || cluster.nodes.some((node) => node[name] === undefined) ? '≥ ' : '');
+  const [stored, unit] = size(sum('storedBytes'));
   const isComplete = cluster.tables.length === cluster.tableCount;
   return [
-    tile('Nodes alive', count(cluster.nodesAlive), `of ${count(cluster.nodeCount)}`),
+    tile('Nodes alive', [cluster.nodes.some((node) => node.health === 'unknown') && '≥ ', count(cluster.nodesAlive)], `of ${count(cluster.nodeCount)}`),
     isComplete ? tile('Tables', count(cluster.tables.filter((table) => !table.name.includes('/') && !isSystem(table.name)).length)) : tile('Tables and GSIs', count(cluster.tableCount)),
     tile('Partitions', count(cluster.partitions)),
-    tile('Stored, all replicas', ...bytes(sum('storedBytes')).split(' ')),
-    tile('Reads', count(sum('readUnits')), 'units/s'),
-    tile('Writes', count(sum('writeUnits')), 'units/s'),
+    tile('Stored, all replicas', bound('storedBytes') + stored, unit),
+    tile('Reads', bound('readUnits') + count(sum('readUnits')), 'units/s'),
+    tile('Writes', bound('writeUnits') + count(sum('writeUnits')), 'units/s'),
   ];
 }
 

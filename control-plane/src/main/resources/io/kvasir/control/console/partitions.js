@@ -10,7 +10,7 @@ const ROWS_MAX = 20;
 const COLUMNS = [
   ['Partition', ({ id }) => button(id, () => explain(id).catch((failure) => toast(failure.message)), { class: 'link', 'data-key': id, 'aria-haspopup': 'dialog' })],
   ['Tables', (each) => h('p', {}, tableNames(each))],
-  ['Leader', (each) => nodeLink(each.leader) || pill('none')],
+  ['Leader', (each) => nodeLink(each.leader) || pill('none known')],
   ['Replicas', (each) => [each.replicas.map((replica) => `${replica.node} `), !each.settled && pill('changing')]],
   ['Notes', (each) => quiet(reworded(each.whyNot.join('; ')))],
   figure('Size', (each) => each.storedBytes, bytes),
@@ -24,7 +24,7 @@ export function partitionsPage(page) {
   const id = input({ placeholder: 'p7', pattern: 'p?[0-9]{1,18}', required: true });
   page.onCluster(({ plan, mapVersion }) => fill(planner,
     quiet(`The last plan took ${millis(plan.tookMs)}, made ${plural(plan.actions, 'change')} and rejected ${plural(plan.rejections, 'candidate')}. The map has version ${count(mapVersion)}.`),
-    list(plan.whyNot.map((each) => [h('strong', {}, each.subject), ` ${each.candidate}: ${reworded(each.reason)}`]))));
+    list(plan.whyNot.map((each) => [h('strong', {}, each.subject), ` ${each.candidate}: ${reworded(each.reason)}`]))), (message) => fill(planner, quiet(message)));
   return [partitionsCard(page),
     card('Planner', null, planner, form(() => explain(id.value), row(field('Partition', id), h('button', {}, 'Explain'))))];
 }
@@ -34,7 +34,7 @@ export function partitionsCard(page, node = '') {
   let order = 'heat';
   const partitions = grid('partitions', node ? COLUMNS.toSpliced(2, 0, ['Role', (each) => roleOn(node, each)]) : COLUMNS, 'No partitions.', { rowsMax: ROWS_MAX });
   const reload = page.poll(4000, () => get('partitions', { order, limit: LOADED_MAX, node }),
-    (found) => partitions.show(found.partitions, found.count > LOADED_MAX ? `The first ${LOADED_MAX} of ${count(found.count)} partitions.` : undefined));
+    (found) => partitions.show(found.partitions, found.count > LOADED_MAX ? `The first ${LOADED_MAX} of ${count(found.count)} partitions.` : undefined), partitions.say);
   const orders = choice('Order', { heat: 'Busiest', size: 'Largest', key: 'By key' }, order, (chosen) => {
     order = chosen;
     reload();
@@ -55,8 +55,8 @@ async function explain(id) {
   dialog(`Partition ${found.id}`, [facts({
     Keys: h('code', {}, `${found.start || '(start)'} to ${found.end || '(end)'}`),
     Tables: tableNames(found) || 'none',
-    Size: bytes(found.storedBytes),
-    Load: `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units`,
+    Size: found.leader ? bytes(found.storedBytes) : 'unknown',
+    Load: found.leader ? `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units` : 'unknown',
     Replicas: found.replicas.map((replica) => `${replica.node} (${replica.role})`).join(', '),
   }), own.length > 0 && [h('h3', {}, 'Recent operations'), list(own.map((each) => `${clock(each.begunAt)} ${each.kind} ${summary(each)}`))],
   h('h3', {}, 'Planner decisions'), list(found.whyNot.map(reworded))]);

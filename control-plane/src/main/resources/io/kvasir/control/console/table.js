@@ -4,7 +4,7 @@ import { backupCards } from './backups.js';
 import { changeCapacity, changeProtection, changeStream, changeTtl, createIndex, deleteIndex, deleteTable, streamOf } from './changes.js';
 import { trafficCharts } from './charts.js';
 import { button, card, facts, figure, fill, grid, h, pill, progress, quiet, tile } from './dom.js';
-import { bytes, count, millis, moment, percent, span, words } from './format.js';
+import { count, millis, moment, percent, size, span, words } from './format.js';
 import { isSystem } from './system.js';
 import { FIGURES, STATE } from './tables.js';
 import { keyText, keysOf, visible } from './values.js';
@@ -33,7 +33,11 @@ export function tablePage(page, name) {
     fill(totals, tiles(figures[0]));
     fill(settings, settingsOf(table, hitRate, action));
     indexes.show(table.indexes.map((index) => ({ items: index.size?.items, itemBytes: index.size?.bytes, ...figures.find((each) => each.name === `${name}/${index.name}`), ...index })));
-  }, (message) => fill(notice, message));
+  }, (message) => {
+    fill(notice, message);
+    fill(totals);
+    indexes.say(message);
+  });
   const charts = trafficCharts(page, name, (traffic) => {
     const lastMinute = (series) => series.slice(-12).reduce((sum, value) => sum + value, 0);
     hitRate = Math.min(1, lastMinute(traffic.cached) / lastMinute(traffic.reads));
@@ -56,7 +60,7 @@ function tiles(own) {
   return [
     tile('State', pill(own.state)),
     tile('Items', own.items === undefined ? '–' : count(own.items)),
-    tile('Size', ...(own.itemBytes === undefined ? ['–'] : bytes(own.itemBytes).split(' '))),
+    tile('Size', ...size(own.itemBytes)),
     tile('Partitions', count(own.partitions)),
     tile('Reads', count(own.readUnits), 'units/s'),
     tile('Writes', count(own.writeUnits), 'units/s'),

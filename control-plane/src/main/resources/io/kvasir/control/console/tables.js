@@ -39,7 +39,7 @@ export function tablesPage(page) {
     tables.show(found.tables.filter((each) => !each.name.includes('/') && isShown(each.name)),
       found.tables.length < found.tableCount
         ? [`Only the largest ${found.tables.length} of ${count(found.tableCount)} tables and indexes are listed. `, name && link(`#/tables/${name}`, `Open ${name}`)] : undefined);
-  });
+  }, tables.say);
   return card('Tables and global indexes', row(systemSwitch(reload), filter, !page.dataDenial && button('Create table', createTable, { class: 'primary' })), tables);
 }
 

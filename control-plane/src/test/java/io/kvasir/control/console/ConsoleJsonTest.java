@@ -141,6 +141,25 @@ class ConsoleJsonTest {
     }
 
     @Test
+    void aNodesGraphsHaveAGapWhileItIsDown() throws IOException {
+        ClusterSnapshot up = snapshot(music());
+        Duration later = Duration.ofSeconds(10);
+        NodeHistory history = new NodeHistory();
+
+        history.observe(up);
+        history.observe(
+                new ClusterSnapshot(
+                        up.state(),
+                        up.observed(),
+                        up.nowNanos() + later.toNanos(),
+                        up.silenceMax(),
+                        NOW.plus(later)));
+
+        assertThat(history.json(ALIVE.id()).text())
+                .contains("\"cpu\":[25.0,null]", "\"leaders\":[1.0,null]");
+    }
+
+    @Test
     void listsCertificatesAndCrashedRouters() throws IOException {
         SelfCheck check =
                 TextFormat.parse(

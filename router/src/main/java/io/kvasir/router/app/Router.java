@@ -330,6 +330,9 @@ public final class Router implements AutoCloseable {
                 "kvasir.change.watches", "Open change stream watches", changes::watches);
         Optional<RegionLinker> linker = host.memberTls().map(_ -> parts.add(linker(shared)));
         linker.ifPresent(links -> own.addCheck(links::check));
+        var maintenance =
+                new MaintenanceProxy(core, dispatcher, own, host.deployment(), shared.threads);
+        console.offer(maintenance.forConsole());
         Stream<BindableService> services =
                 Stream.of(
                         dataService,
@@ -343,8 +346,7 @@ public final class Router implements AutoCloseable {
                                 config.dynamodb().arn()),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
-                        new MaintenanceProxy(
-                                core, dispatcher, own, host.deployment(), shared.threads),
+                        maintenance,
                         new ConfigurationService(shared.editor(), dispatcher),
                         new MachinesProxy(core, dispatcher),
                         new LinkedRegionsService(linker, dispatcher),

@@ -2,15 +2,14 @@ package io.kvasir.router.console;
 
 import io.grpc.Deadline;
 import io.grpc.Status;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.router.grpc.NodePing;
 import io.kvasir.routing.node.NodeConnection;
-import io.kvasir.routing.rpc.CallResult;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,8 +28,6 @@ public final class NodePings {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodePings.class);
     private static final long TIMEOUT_SECONDS = 3;
-    private static final Set<Status.Code> NO_RESPONSE =
-            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
     private final Supplier<List<NodeConnection>> connections;
     private Map<NodeConnection, Target> targets = Map.of();
@@ -63,11 +60,7 @@ public final class NodePings {
             current.put(connection, target);
             if (target.takeTurn()) {
                 var _ =
-                        connection
-                                .probe(
-                                        HealthGrpc.getCheckMethod(),
-                                        HealthCheckRequest.getDefaultInstance(),
-                                        Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                        NodePing.send(connection, Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                                 .thenAccept(target::record);
             }
         }
@@ -101,16 +94,13 @@ public final class NodePings {
             return hasResponded && !isUnreachable();
         }
 
-        synchronized void record(CallResult<?> result) {
-            Status status =
-                    result instanceof CallResult.Failed<?> failed
-                            ? failed.status().getStatus()
-                            : Status.OK;
-            failures = NO_RESPONSE.contains(status.getCode()) ? failures + 1 : 0;
+        synchronized void record(Optional<Status> failure) {
+            failures = failure.isPresent() ? failures + 1 : 0;
             hasResponded |= failures == 0;
             reportsUntilPing = failures == 0 ? REPORTS_PER_PING : 1;
             isPending = false;
             if (failures == FAILURES_MIN) {
+                Status status = failure.orElseThrow();
                 LOG.warn(
                         "Cannot reach node {} at {}: {}",
                         connection.node().id(),

@@ -4,10 +4,12 @@ import io.grpc.BindableService;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
 import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.HealthAdvice;
+import io.kvasir.proto.internal.v1.ConsoleHealthGrpc;
 import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.GetDiagnosticsRequest;
@@ -29,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 public final class MaintenanceProxy implements BindableService {
     /// Longer than an election of the control plane.
     private static final long CONTROL_PLANE_MILLIS_MAX = 5_000;
+
+    private static final long CONSOLE_SECONDS_MAX = 20;
 
     private final RoutingCore core;
     private final CallDispatcher dispatcher;
@@ -65,9 +69,28 @@ public final class MaintenanceProxy implements BindableService {
                 .build();
     }
 
+    /// The health check for a console whose control plane reaches no leader. It has no access
+    /// control, so it must not be served on a port.
+    public BindableService forConsole() {
+        return new ConsoleHealthGrpc.ConsoleHealthImplBase() {
+            @Override
+            public void checkHealth(
+                    CheckHealthRequest request, StreamObserver<HealthReport> reply) {
+                reply.onNext(
+                        fittedHealth(
+                                request, Deadline.after(CONSOLE_SECONDS_MAX, TimeUnit.SECONDS)));
+                reply.onCompleted();
+            }
+        };
+    }
+
     private CompletableFuture<HealthReport> checkHealth(CheckHealthRequest request, Caller caller) {
         return CompletableFuture.supplyAsync(
-                () -> HealthAdvice.fitted(health(request, caller.deadline()), deployment), threads);
+                () -> fittedHealth(request, caller.deadline()), threads);
+    }
+
+    private HealthReport fittedHealth(CheckHealthRequest request, Deadline deadline) {
+        return HealthAdvice.fitted(health(request, deadline), deployment);
     }
 
     private HealthReport health(CheckHealthRequest request, Deadline deadline) {
@@ -87,16 +110,9 @@ public final class MaintenanceProxy implements BindableService {
             if (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.DEADLINE_EXCEEDED) {
                 throw e;
             }
-            HealthReport.Builder report =
-                    PartitionProbes.report(core, e.failure().message(), deadline).toBuilder();
-            core.map()
-                    .nodes()
-                    .forEach(node ->
-                            report.addServersBuilder()
-                                    .setRole("node")
-                                    .setId(node.id().value())
-                                    .setGrpcAddress(node.storageAddress()));
-            return report.addServers(own.server()).build();
+            return PartitionProbes.report(core, e.failure().message(), deadline).toBuilder()
+                    .addServers(own.server())
+                    .build();
         }
     }
 

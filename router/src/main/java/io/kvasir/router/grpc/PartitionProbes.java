@@ -14,8 +14,10 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.proto.v1.ServerInfo;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.map.ClusterMap;
+import io.kvasir.routing.node.NodeConnection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,12 +27,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// The health check of a router without a control plane: a strong read of each partition that holds
-/// a table.
+/// a table, and a ping of each node.
 final class PartitionProbes {
     private static final int CONCURRENCY = 256;
     private static final long TIMEOUT_SECONDS = 5;
@@ -50,8 +53,11 @@ final class PartitionProbes {
 
     /// Blocks until all partitions have responded or timed out, or until the deadline.
     static HealthReport report(RoutingCore core, String cause, Deadline deadline) {
-        List<HealthProblem> problems =
-                new ArrayList<>(List.of(HealthReports.noControlPlane(cause)));
+        List<CompletableFuture<ServerInfo>> pings =
+                core.execution().calls().connections().stream()
+                        .map(node -> ping(node, deadline))
+                        .toList();
+        List<HealthProblem> problems = new ArrayList<>();
         if (!core.map().isComplete()) {
             problems.add(
                     HealthReports.unavailable(
@@ -80,7 +86,31 @@ final class PartitionProbes {
                                     .distinct()
                                     .toList()));
         }
-        return HealthReports.of(problems);
+        List<ServerInfo> nodes = pings.stream().map(CompletableFuture::join).toList();
+        List<String> silent =
+                nodes.stream().filter(node -> !node.getAlive()).map(ServerInfo::getId).toList();
+        problems.add(
+                HealthReports.noControlPlane(
+                        cause
+                                + (silent.isEmpty()
+                                        ? ""
+                                        : "; this router cannot reach "
+                                                + HealthReports.named("node", silent))));
+        return HealthReports.of(problems).toBuilder().addAllServers(nodes).build();
+    }
+
+    private static CompletableFuture<ServerInfo> ping(
+            NodeConnection connection, Deadline deadline) {
+        return NodePing.send(
+                        connection,
+                        deadline.minimum(Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS)))
+                .thenApply(failure ->
+                        ServerInfo.newBuilder()
+                                .setRole("node")
+                                .setId(connection.node().id().value())
+                                .setGrpcAddress(connection.node().storageAddress())
+                                .setAlive(failure.isEmpty())
+                                .build());
     }
 
     private static Collection<Probe> probes(ClusterMap map) {
