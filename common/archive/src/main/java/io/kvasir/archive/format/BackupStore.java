@@ -2,6 +2,8 @@ package io.kvasir.archive.format;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -11,6 +13,7 @@ import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.files.TimedFiles;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ArchiveFiles;
+import io.kvasir.proto.internal.v1.IdleSpanList;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -22,6 +25,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// An object store of protobuf messages. An object is `KVAR ‖ format (1 B) ‖ encrypted (1 B) ‖ zstd
 /// frame ‖ SHA-256`. The checksum also covers the name, which detects swapped objects.
@@ -37,11 +41,15 @@ public final class BackupStore {
     private static final int ZSTD_LEVEL = 1;
     private static final int DELETIONS_PER_LISTING = 10_000;
     private static final int OBJECT_BYTES = 4 << 20;
+    private static final int IDLE_SPANS_CACHED_MAX = 16;
 
     private final ObjectStore store;
     private final ArchiveKeys keys;
     private final int objectBytes;
     private final Runnable beforeWrite;
+    private final ReadAhead readAhead;
+    private final Cache<String, IdleSpanList> idleSpans =
+            CacheBuilder.newBuilder().maximumSize(IDLE_SPANS_CACHED_MAX).build();
 
     public BackupStore(ObjectStore store, ArchiveKeys keys) {
         this(store, keys, OBJECT_BYTES);
@@ -50,11 +58,16 @@ public final class BackupStore {
     /// @param objectBytes the approximate uncompressed size of data objects, which also bounds the
     ///   memory of readers
     public BackupStore(ObjectStore store, ArchiveKeys keys, int objectBytes) {
-        this(store, keys, objectBytes, () -> {});
+        this(store, keys, objectBytes, () -> {}, ReadAhead.NONE);
     }
 
     private BackupStore(
-            ObjectStore store, ArchiveKeys keys, int objectBytes, Runnable beforeWrite) {
+            ObjectStore store,
+            ArchiveKeys keys,
+            int objectBytes,
+            Runnable beforeWrite,
+            ReadAhead readAhead) {
+        this.readAhead = readAhead;
         this.beforeWrite = beforeWrite;
         this.objectBytes = objectBytes;
         this.store = store;
@@ -77,11 +90,25 @@ public final class BackupStore {
 
     /// @param check runs before each write and deletion, and throws to prevent it
     public BackupStore guardedBy(Runnable check) {
-        return new BackupStore(store, keys, objectBytes, check);
+        return new BackupStore(store, keys, objectBytes, check, readAhead);
     }
 
     public BackupStore withKeys(ArchiveKeys others) {
-        return new BackupStore(store, others, objectBytes, beforeWrite);
+        return new BackupStore(store, others, objectBytes, beforeWrite, readAhead);
+    }
+
+    public BackupStore with(ReadAhead reads) {
+        return new BackupStore(store, keys, objectBytes, beforeWrite, reads);
+    }
+
+    public ReadAhead readAhead() {
+        return readAhead;
+    }
+
+    /// The objects of [IdleSpans] by name. They never change, and the restore of each table needs
+    /// those of all tables.
+    Cache<String, IdleSpanList> idleSpans() {
+        return idleSpans;
     }
 
     /// The first key encrypts.
@@ -148,14 +175,23 @@ public final class BackupStore {
     }
 
     <T> T get(String name, Parser<T> parser) {
-        return find(name, parser)
-                .orElseThrow(() -> new CorruptArchiveException(name, "is missing"));
+        return fetch(name, parser).get();
+    }
+
+    /// Reads an object, and keeps it compressed until the supplier is called.
+    <T> Supplier<T> fetch(String name, Parser<T> parser) {
+        byte[] frame =
+                findFrame(name).orElseThrow(() -> new CorruptArchiveException(name, "is missing"));
+        return () -> parse(name, frame, parser);
     }
 
     <T> Optional<T> find(String name, Parser<T> parser) {
+        return findFrame(name).map(frame -> parse(name, frame, parser));
+    }
+
+    private Optional<byte[]> findFrame(String name) {
         try {
-            return Optional.of(
-                    parse(name, frame(name, store.get(name, CONTENT_BYTES_MAX)), parser));
+            return Optional.of(frame(name, store.get(name, CONTENT_BYTES_MAX)));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
@@ -178,6 +214,17 @@ public final class BackupStore {
     List<String> listFirst(String directory, int limit) {
         try {
             return store.firstKeys(directory, limit).stream()
+                    .map(key -> key.substring(directory.length()))
+                    .toList();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /// Like `list`, for only the first names after a text.
+    List<String> listAfter(String directory, String after, int limit) {
+        try {
+            return store.keysAfter(directory, directory + after, limit).stream()
                     .map(key -> key.substring(directory.length()))
                     .toList();
         } catch (IOException e) {

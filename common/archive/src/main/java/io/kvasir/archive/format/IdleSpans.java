@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
@@ -40,7 +41,17 @@ public final class IdleSpans {
     /// Reads the spans of all clusters. Read them before a table's timeline, because a span is
     /// dropped once a segment covers it.
     public static IdleSpans read(BackupStore archive) {
-        return read(archive, "", _ -> {});
+        Map<String, IdleSpanList> cache = archive.idleSpans().asMap();
+        return read(
+                archive,
+                "",
+                _ -> {},
+                name -> {
+                    Optional<IdleSpanList> list =
+                            Optional.ofNullable(cache.get(name)).or(() -> find(archive, name));
+                    list.ifPresent(found -> cache.put(name, found));
+                    return list;
+                });
     }
 
     public static IdleSpans read(BackupStore archive, long writer) {
@@ -51,12 +62,24 @@ public final class IdleSpans {
     /// its tables then only appear to be archived up to an earlier version.
     static IdleSpans read(
             BackupStore archive, String prefix, Consumer<CorruptArchiveException> onCorruption) {
+        return read(archive, prefix, onCorruption, name -> find(archive, name));
+    }
+
+    private static Optional<IdleSpanList> find(BackupStore archive, String name) {
+        return archive.find(ROOT + name, IdleSpanList.parser());
+    }
+
+    private static IdleSpans read(
+            BackupStore archive,
+            String prefix,
+            Consumer<CorruptArchiveException> onCorruption,
+            Function<String, Optional<IdleSpanList>> reader) {
         IdleSpans spans = new IdleSpans();
         for (String name : archive.list(ROOT)) {
             if (name.startsWith(prefix) && NAME.matcher(name).matches()) {
                 spans.objects.add(name);
                 try {
-                    archive.find(ROOT + name, IdleSpanList.parser()).ifPresent(spans::addAll);
+                    reader.apply(name).ifPresent(spans::addAll);
                 } catch (CorruptArchiveException e) {
                     onCorruption.accept(e);
                 }

@@ -2,6 +2,7 @@ package io.kvasir.archive.format;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import io.kvasir.model.Versions;
 import io.kvasir.proto.internal.v1.ArchiveFile;
@@ -11,6 +12,7 @@ import io.kvasir.proto.v1.Table;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -77,15 +79,23 @@ public final class TableArchive {
                         .collect(Collectors.toCollection(LinkedHashSet::new));
         // Also look for the tables' directories, so that a table whose entry in the list is lost is
         // still found.
-        Stream<String> stored =
+        List<String> unlisted =
                 tableName.isEmpty()
                         ? archive.directories("recovery/").stream()
                                 .filter(ENTRY.asMatchPredicate())
                                 .filter(id -> !listed.contains(id))
-                                .filter(id -> new TableArchive(archive, id).hasManifests())
-                        : Stream.empty();
-        return Stream.concat(listed.stream(), stored)
-                .map(id -> new TableArchive(archive, id))
+                                .toList()
+                        : List.of();
+        Iterator<Optional<TableArchive>> stored =
+                archive.readAhead()
+                        .map(
+                                unlisted,
+                                id ->
+                                        Optional.of(new TableArchive(archive, id))
+                                                .filter(TableArchive::hasManifests));
+        return Stream.concat(
+                        listed.stream().map(id -> new TableArchive(archive, id)),
+                        Streams.stream(stored).flatMap(Optional::stream))
                 .toList();
     }
 
@@ -243,6 +253,13 @@ public final class TableArchive {
         archive.put(name(span), manifest);
     }
 
+    /// Merges the small data objects of a segment that has a successor. See [SegmentMerge].
+    public void mergeSmallObjects(Span segment, RandomGenerator random) {
+        new SegmentMerge(archive, writer(segment.to(), List.of(), random))
+                .merged(manifest(segment))
+                .ifPresent(merged -> commit(segment, merged));
+    }
+
     /// Ends the log of a table that no longer exists, so that nothing restores it unasked.
     ///
     /// @return the manifest of the last segment; empty if there is none, or it is corrupt
@@ -366,9 +383,11 @@ public final class TableArchive {
         if (timeline.reach(after) < until) {
             throw missing(timeline, timeline.reach(after) + 1);
         }
-        return timeline.segmentsBetween(after, until).stream()
-                .flatMap(segment -> manifest(segment).getFilesList().stream())
-                .toList();
+        List<ArchiveFile> files = new ArrayList<>();
+        archive.readAhead()
+                .map(timeline.segmentsBetween(after, until), this::manifest)
+                .forEachRemaining(manifest -> files.addAll(manifest.getFilesList()));
+        return files;
     }
 
     private Span base(Timeline timeline, long version) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// A reader that combines a scan with changes, in key order and in bounded memory.
 final class TableReader {
@@ -20,6 +21,9 @@ final class TableReader {
     static final Comparator<ArchiveRecord> FIRST = LAST.reversed();
 
     private static final long SORTED_OBJECTS = 4;
+
+    /// The stored bytes that are read ahead, as a multiple of a full object's uncompressed size.
+    private static final long PREFETCHED_OBJECTS = 2;
 
     private final BackupStore archive;
     private final KeySelection keys;
@@ -55,20 +59,33 @@ final class TableReader {
         }
     }
 
-    private Iterator<ArchiveRecord> records(
-            List<ArchiveFile> files, Predicate<ArchiveFile> wanted) {
-        Iterator<ArchiveFile> selected =
-                files.stream().filter(wanted.and(keys::overlaps)).iterator();
-        return Iterators.concat(Iterators.transform(selected, file -> records(file, wanted)));
+    /// Returns the selected records of the wanted data objects, in the order of the references.
+    Iterator<ArchiveRecord> records(List<ArchiveFile> files, Predicate<ArchiveFile> wanted) {
+        Iterator<Supplier<ArchiveRecords>> objects =
+                archive.readAhead()
+                        .map(
+                                dataObjects(files, wanted.and(keys::overlaps)),
+                                file -> archive.fetch(file.getName(), ArchiveRecords.parser()),
+                                ArchiveFile::getStoredBytes,
+                                PREFETCHED_OBJECTS * archive.objectBytes());
+        return Iterators.filter(
+                Iterators.concat(
+                        Iterators.transform(
+                                objects, object -> object.get().getRecordsList().iterator())),
+                record -> keys.contains(record.getKey()));
     }
 
-    private Iterator<ArchiveRecord> records(ArchiveFile file, Predicate<ArchiveFile> wanted) {
-        if (file.getIsList()) {
-            return records(
-                    archive.get(file.getName(), ArchiveFiles.parser()).getFilesList(), wanted);
-        }
-        List<ArchiveRecord> all =
-                archive.get(file.getName(), ArchiveRecords.parser()).getRecordsList();
-        return Iterators.filter(all.iterator(), record -> keys.contains(record.getKey()));
+    private Iterator<ArchiveFile> dataObjects(
+            List<ArchiveFile> files, Predicate<ArchiveFile> wanted) {
+        return Iterators.concat(
+                Iterators.transform(
+                        files.stream().filter(wanted).iterator(),
+                        file ->
+                                file.getIsList()
+                                        ? dataObjects(
+                                                archive.get(file.getName(), ArchiveFiles.parser())
+                                                        .getFilesList(),
+                                                wanted)
+                                        : Iterators.singletonIterator(file)));
     }
 }

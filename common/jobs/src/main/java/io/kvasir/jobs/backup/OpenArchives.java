@@ -3,6 +3,7 @@ package io.kvasir.jobs.backup;
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ReadAhead;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
@@ -26,6 +27,11 @@ record OpenArchives(
     static final OpenArchives NONE =
             new OpenArchives(List.of(), List.of(), new LinkedHashMap<>(), Optional.empty());
 
+    private static final int BUCKET_READS_MAX = 128;
+
+    /// Each takes one of the few threads of a [MountedDirectory].
+    private static final int DIRECTORY_READS_MAX = 16;
+
     /// Reads the key files, but does not access the stores.
     static OpenArchives of(Archives archives, HeldBackupSetup held, LongSupplier cluster) {
         Optional<BackupSetup> setup = Optional.of(held.getActive()).filter(_ -> held.hasActive());
@@ -40,11 +46,18 @@ record OpenArchives(
                 all.stream()
                         .map(archive -> {
                             boolean isFirst = archive.equals(all.getFirst());
-                            return new CheckedArchive(
-                                    archive.name(),
+                            boolean isBucket = !(archive.store() instanceof MountedDirectory);
+                            BackupStore store =
                                     isFirst && setup.isPresent()
                                             ? new BackupStore(archive.store(), ArchiveKeys.of(keys))
-                                            : BackupStore.of(archive),
+                                            : BackupStore.of(archive);
+                            return new CheckedArchive(
+                                    archive.name(),
+                                    store.with(
+                                            new ReadAhead(
+                                                    isBucket
+                                                            ? BUCKET_READS_MAX
+                                                            : DIRECTORY_READS_MAX)),
                                     setup.filter(_ -> isFirst),
                                     isFirst,
                                     cluster);

@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.format.DataWriter;
 import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.archive.format.Span;
@@ -29,6 +30,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The job that archives one table continuously. Each run extends the log, continues a base if one
 /// is due, and collects garbage. The job outlives the table, until its last object has expired.
@@ -38,6 +41,7 @@ import java.util.function.Supplier;
 public final class RecoveryJob implements JobHandler {
     public static final String KIND = "recovery";
 
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryJob.class);
     private static final Duration BASE_AGE_MAX = Duration.ofDays(7);
     private static final long RENEWAL_LOG_BYTES_MIN = 16 << 20;
     private static final int WINDOWS_MAX = 1000;
@@ -290,10 +294,27 @@ public final class RecoveryJob implements JobHandler {
             captures.scans().delete(lease);
         }
         log.archive().deleteSuperseded(before.timeline());
+        before.timeline()
+                .lastSegment()
+                .filter(last -> last.to() <= segment.getFrom())
+                .ifPresent(last -> merge(log, last));
         if (state.hasIdle()) {
             return untilCollection(state);
         }
         return state.hasScan() ? next.get() : JobResult.again(context.interval());
+    }
+
+    /// A segment that is not merged is only slower to restore, so a failure must not stop
+    /// archiving.
+    private void merge(LogArchiver log, Span ended) {
+        try {
+            log.archive().mergeSmallObjects(ended, context.random());
+        } catch (UncheckedIOException | CorruptArchiveException e) {
+            LOG.info(
+                    "Cannot merge the archived changes of table {}: {}",
+                    log.capture().table().name(),
+                    e.getMessage());
+        }
     }
 
     private void idleIfUnchanged(

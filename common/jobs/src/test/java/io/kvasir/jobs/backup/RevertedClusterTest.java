@@ -124,6 +124,31 @@ class RevertedClusterTest {
         assertThat(problems()).isEmpty();
     }
 
+    /// With a pause of 5 rounds, the table is idle between its writes.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void mergedSegmentsKeepBothHistories(int pause) {
+        Snapshot snapshot = snapshot();
+        List<String> written = new ArrayList<>(List.of("old"));
+        for (int i = 0; i < 150 / pause; i++) {
+            now = now.plusMillis(5);
+            written.add("w" + i);
+            partitions.put(i % 2, written.getLast());
+            rounds(pause);
+        }
+        long abandonedMs = context.nowMs() - 1;
+        revert(snapshot);
+        now = now.plusSeconds(5);
+        rounds(2);
+
+        assertThat(latest()).containsExactly("old");
+        assertThat(items(RestoreSource.newBuilder().setTimeMs(abandonedMs)))
+                .containsExactlyInAnyOrderElementsOf(written);
+        // The two bases, and one object for each of the two segments.
+        assertThat(ArchiveVerifier.verify(store, Optional.empty(), _ -> {}).objects())
+                .isEqualTo(2 + 2);
+    }
+
     @Test
     void theAbandonedHistoryKeepsItsLongerPeriod() {
         Snapshot snapshot = snapshot();
