@@ -2,12 +2,14 @@ package io.kvasir.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Server;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.DescribeBackupRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesRequest;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.RestoreTableRequest;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -15,9 +17,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +79,43 @@ class JobCommandsTest {
                         "Orders as of 2023-11-14T22:14:20Z",
                         "Countries as of 2023-11-14T22:13:30Z");
         assertThat(err()).contains("different times", "transaction", "--at common");
+    }
+
+    @Test
+    void startsRestoresConcurrently() {
+        CountDownLatch starts = new CountDownLatch(2);
+        script.put(
+                "RestoreTable",
+                request -> {
+                    starts.countDown();
+                    return Uninterruptibles.awaitUninterruptibly(starts, Duration.ofSeconds(20))
+                            ? restore((RestoreTableRequest) request)
+                            : null;
+                });
+
+        assertThat(run("backup restore --all")).isZero();
+    }
+
+    @Test
+    void readsAllPagesOfRecoverableTablesAndRepeatsNone() {
+        String carts = "tables{" + ORDERS.replace("Orders", "Carts").replace("'o'", "'p'") + "}";
+        script.put(
+                "ListRecoverableTables",
+                request ->
+                        "tables{"
+                                + ORDERS
+                                + "} "
+                                + (((ListRecoverableTablesRequest) request)
+                                                .getExclusiveStartId()
+                                                .isEmpty()
+                                        ? "last_evaluated_id:'o'"
+                                        : carts));
+
+        assertThat(run("backup list --recovery --json")).isZero();
+        assertThat(out().lines())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("Carts"),
+                        second -> assertThat(second).contains("Orders"));
     }
 
     @Test

@@ -25,7 +25,10 @@ import io.kvasir.proto.v1.ScheduleStatus;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -147,14 +150,42 @@ public final class Backups {
     }
 
     /// Lists the tables that can be restored to a point in time, including deleted ones and those
-    /// of other clusters.
+    /// of other clusters. It reads all pages.
     public List<RecoveryStatus> listRecoverable(ListRecoverableTablesRequest request) {
         return listRecovery(request).getTablesList();
     }
 
     /// Like [#listRecoverable], with the names of the tables that have opted out of recovery.
     public ListRecoverableTablesResponse listRecovery(ListRecoverableTablesRequest request) {
-        return calls.call(BackupsGrpc.getListRecoverableTablesMethod(), request);
+        // An older router returns all tables, also in place of a later page.
+        Map<List<String>, RecoveryStatus> tables = new LinkedHashMap<>();
+        ListRecoverableTablesRequest.Builder next = request.toBuilder().setPaged(true);
+        ListRecoverableTablesResponse page;
+        do {
+            page = calls.call(BackupsGrpc.getListRecoverableTablesMethod(), next.build());
+            page.getTablesList()
+                    .forEach(table ->
+                            tables.put(
+                                    List.of(
+                                            table.getArchive(),
+                                            table.getTableId(),
+                                            table.getTable()),
+                                    table));
+            next.setExclusiveStartId(page.getLastEvaluatedId());
+        } while (!page.getLastEvaluatedId().isEmpty());
+        return page.toBuilder()
+                .clearTables()
+                .addAllTables(
+                        tables.values().stream()
+                                .sorted(
+                                        Comparator.comparing(RecoveryStatus::getTable)
+                                                .thenComparingLong(Backups::latestMs))
+                                .toList())
+                .build();
+    }
+
+    private static long latestMs(RecoveryStatus table) {
+        return table.getWindowsCount() == 0 ? 0 : table.getWindowsList().getLast().getToMs();
     }
 
     /// Starts a restore of a backup into a new table.

@@ -1,9 +1,11 @@
 package io.kvasir.cli.backup;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.RecoveryStatus;
-import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.RestoreSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,12 +13,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -113,6 +117,8 @@ record RestorePlan(
             Set<String> restorable,
             long timeMs) {
         List<String> problems = new ArrayList<>();
+        Map<String, List<Backup>> byTableId =
+                backups.stream().collect(Collectors.groupingBy(each -> each.getTable().getId()));
         for (Backup backup : backups) {
             String table = backup.getTable().getName();
             if (table.isEmpty() && backup.getState() == Backup.State.FAILED) {
@@ -132,7 +138,8 @@ record RestorePlan(
                 problems.add(table + ": " + each.getError());
             } else if (!restorable.contains(table)) {
                 problems.add(table + ": it has no backup and no restorable time");
-            } else if (isOnlyAbandoned(each, backups, timeMs)) {
+            } else if (isOnlyAbandoned(
+                    each, byTableId.getOrDefault(each.getTableId(), List.of()), timeMs)) {
                 problems.add(
                         table
                                 + ": it went back to an earlier state, and only the history that it abandoned is archived");
@@ -142,6 +149,8 @@ record RestorePlan(
     }
 
     /// Whether a table had begun a new history by the time, of which no state is restorable.
+    ///
+    /// @param backups those of the table
     private static boolean isOnlyAbandoned(
             RecoveryStatus table, List<Backup> backups, long timeMs) {
         LongPredicate isInHistory = ms -> table.getHistoryFromMs() <= ms && ms <= timeMs;
@@ -152,20 +161,37 @@ record RestorePlan(
                 && backups.stream()
                         .noneMatch(backup ->
                                 backup.getState() == Backup.State.AVAILABLE
-                                        && backup.getTable().getId().equals(table.getTableId())
                                         && isInHistory.test(backup.getTimeMs()));
     }
 
     /// Returns the latest time to which all tables of the newest plan can be restored, if any.
     static Optional<Long> commonTime(List<Backup> backups, List<RecoveryStatus> recoverable) {
         Set<String> tables = of(backups, recoverable, Long.MAX_VALUE).sources().keySet();
-        return Stream.concat(
-                        backups.stream().map(Backup::getTimeMs),
-                        recoverable.stream()
-                                .flatMap(each -> each.getWindowsList().stream())
-                                .map(RecoveryWindow::getToMs))
-                .distinct()
-                .sorted(Comparator.reverseOrder())
+        Map<String, RangeSet<Long>> restorable = new HashMap<>();
+        NavigableSet<Long> times = new TreeSet<>();
+        BiConsumer<String, Range<Long>> add =
+                (table, range) -> {
+                    restorable.computeIfAbsent(table, _ -> TreeRangeSet.create()).add(range);
+                    times.add(range.upperEndpoint());
+                };
+        backups.forEach(
+                each -> add.accept(each.getTable().getName(), Range.singleton(each.getTimeMs())));
+        for (RecoveryStatus each : recoverable) {
+            each.getWindowsList()
+                    .forEach(window ->
+                            add.accept(
+                                    each.getTable(),
+                                    Range.closed(window.getFromMs(), window.getToMs())));
+        }
+        // A plan for each time would take the square of the tables, so most are ruled out first.
+        RangeSet<Long> lacking = TreeRangeSet.create();
+        restorable.forEach((table, ranges) -> {
+            if (tables.contains(table)) {
+                lacking.addAll(ranges.complement());
+            }
+        });
+        return times.reversed().stream()
+                .filter(timeMs -> !lacking.contains(timeMs))
                 .filter(timeMs -> {
                     RestorePlan plan = of(backups, recoverable, timeMs);
                     return tables.stream()
@@ -201,14 +227,14 @@ record RestorePlan(
                                 backup.getTable().getId(),
                                 backup,
                                 BinaryOperator.maxBy(Comparator.comparingLong(Backup::getTimeMs))));
+        Map<String, List<Backup>> byName =
+                newest.values().stream()
+                        .collect(Collectors.groupingBy(each -> each.getTable().getName()));
         return newest.values().stream()
                 .filter(one ->
-                        newest.values().stream()
+                        byName.getOrDefault(one.getTable().getName(), List.of()).stream()
                                 .anyMatch(other ->
                                         !other.equals(one)
-                                                && other.getTable()
-                                                        .getName()
-                                                        .equals(one.getTable().getName())
                                                 && one.getTable().getCreatedAtMs()
                                                         < other.getTimeMs()
                                                 && other.getTable().getCreatedAtMs()

@@ -7,8 +7,11 @@ import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.Table;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class RestorePlanTest {
     private static final List<Backup> BACKUPS =
@@ -112,6 +115,23 @@ class RestorePlanTest {
         assertThat(RestorePlan.commonTime(List.of(backup("Users", 15), backup("Users", 25)), two))
                 .hasValue(15L);
         assertThat(RestorePlan.commonTime(List.of(backup("Users", 25)), two)).isEmpty();
+    }
+
+    /// The time limit only ends a run that takes the square of the tables, which needs hours.
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void plansTenThousandTablesThatShareOnlyAnEarlyMoment() {
+        List<Backup> backups = new ArrayList<>();
+        List<RecoveryStatus> recoverable = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            backups.add(backup("Table" + i, 100 + i));
+            recoverable.add(recovery("Table" + i).build());
+        }
+
+        RestorePlan plan = RestorePlan.of(backups, recoverable, Long.MAX_VALUE, true);
+
+        assertThat(plan.sources()).hasSize(10_000);
+        assertThat(plan.sources().values()).allMatch(source -> source.getTimeMs() == 20);
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +34,10 @@ public final class BackupCatalog {
     private static final Pattern LABEL =
             Pattern.compile("(" + ID + ")/of-([0-9a-f]{16})-([0-9a-f]{16})");
     private static final Duration TOMBSTONE_LIFETIME = Duration.ofDays(7);
+    private static final Pattern IN_BACKUP = Pattern.compile(ID + "/.*");
+
+    /// What S3 returns for one request.
+    private static final int NAMES_PER_REQUEST = 1000;
 
     private final BackupStore archive;
 
@@ -70,7 +76,59 @@ public final class BackupCatalog {
         return new Listing(archive.list(ROOT));
     }
 
-    /// The names of all backups' manifests, markers and labels.
+    /// The backups in a range of ids.
+    ///
+    /// @param listing may also have names beyond the range
+    /// @param incomplete see [#incomplete()]
+    /// @param lastId the inclusive end of the range; empty if no backup follows
+    public record Slice(Listing listing, List<Backup> incomplete, Optional<String> lastId) {}
+
+    /// Lists the next few hundred backups, however many the archive has.
+    ///
+    /// @param afterId empty for the first
+    public Slice slice(String afterId, boolean withIncomplete) {
+        // Data first: a backup that completes meanwhile is then in the second listing.
+        Names data =
+                withIncomplete
+                        ? namesAfter(DATA, afterId, 0)
+                        : new Names(List.of(), Optional.empty());
+        Names entries = namesAfter(ROOT, afterId, 1);
+        Set<String> incomplete = new TreeSet<>(ids(data.names()));
+        matches(ENTRY, entries.names()).forEach(entry -> incomplete.remove(entry.group(1)));
+        return new Slice(
+                new Listing(entries.names()),
+                incomplete.stream().map(BackupCatalog::incomplete).toList(),
+                Stream.concat(data.lastId().stream(), entries.lastId().stream())
+                        .min(Comparator.naturalOrder()));
+    }
+
+    private record Names(List<String> names, Optional<String> lastId) {}
+
+    /// @param cutOff the number of backups at the end of a full response that do not count, because
+    ///   more of their names may follow
+    private Names namesAfter(String directory, String afterId, int cutOff) {
+        List<String> names = new ArrayList<>();
+        // `0` follows `/`, so this skips all names of that backup.
+        String after = afterId.isEmpty() ? "" : afterId + "0";
+        while (true) {
+            List<String> more = archive.listAfter(directory, after, NAMES_PER_REQUEST);
+            more.stream().filter(IN_BACKUP.asMatchPredicate()).forEach(names::add);
+            if (more.size() < NAMES_PER_REQUEST) {
+                return new Names(names, Optional.empty());
+            }
+            List<String> ids = ids(names);
+            if (ids.size() > cutOff) {
+                return new Names(names, Optional.of(ids.reversed().get(cutOff)));
+            }
+            after = more.getLast();
+        }
+    }
+
+    private static List<String> ids(List<String> names) {
+        return names.stream().map(name -> name.substring(0, name.indexOf('/'))).distinct().toList();
+    }
+
+    /// The names of backups' manifests, markers and labels.
     public static final class Listing {
         private final NavigableSet<String> ids = new TreeSet<>();
         private final NavigableSet<String> unlabelled;
@@ -121,6 +179,13 @@ public final class BackupCatalog {
                 .map(BackupManifest::getBackup);
     }
 
+    /// Like [#describe], with one request for a backup that a listing has just shown.
+    public Optional<Backup> describeListed(String id) {
+        return archive.find(manifestName(id), BackupManifest.parser())
+                .map(BackupManifest::getBackup)
+                .or(() -> describe(id));
+    }
+
     public Optional<BackupManifest> find(String id) {
         return !isId(id) || isDeleted(id)
                 ? Optional.empty()
@@ -135,21 +200,22 @@ public final class BackupCatalog {
     /// Returns the backups that have data, but neither a manifest nor a marker. Their tables are
     /// unknown.
     public List<Backup> incomplete() {
-        Set<String> ids = new TreeSet<>();
-        archive.directories(DATA).stream()
-                .filter(id -> isId(id) && !archive.listFirst(DATA + id + "/", 1).isEmpty())
-                .forEach(ids::add);
+        Set<String> ids = new TreeSet<>(archive.directories(DATA));
         entries().forEach(entry -> ids.remove(entry.group(1)));
-        String cause = " is missing: the backup is still running, was abandoned, or has lost it";
         return ids.stream()
-                .map(id ->
-                        Backup.newBuilder()
-                                .setId(id)
-                                .setTimeMs(createdAtMs(id))
-                                .setState(Backup.State.CREATING)
-                                .setError(manifestName(id) + cause)
-                                .build())
+                .filter(id -> isId(id) && !archive.listFirst(DATA + id + "/", 1).isEmpty())
+                .map(BackupCatalog::incomplete)
                 .toList();
+    }
+
+    private static Backup incomplete(String id) {
+        String cause = " is missing: the backup is still running, was abandoned, or has lost it";
+        return Backup.newBuilder()
+                .setId(id)
+                .setTimeMs(createdAtMs(id))
+                .setState(Backup.State.CREATING)
+                .setError(manifestName(id) + cause)
+                .build();
     }
 
     public DataWriter writer(String id, List<ArchiveFile> earlier, RandomGenerator random) {

@@ -2,6 +2,7 @@ package io.kvasir.jobs.backup;
 
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ReadAhead;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.model.error.ErrorCode;
@@ -81,6 +82,11 @@ public record BackupContext(
     BackupStore store(String archive) {
         SequencedMap<String, BackupStore> stores = stores();
         return Objects.requireNonNull(stores.get(archive(archive, stores)));
+    }
+
+    /// For reads of several archives, which share the limit of the first.
+    ReadAhead readAhead(List<String> archives) {
+        return archives.isEmpty() ? ReadAhead.NONE : store(archives.getFirst()).readAhead();
     }
 
     BackupCatalog catalog(String archive) {

@@ -60,6 +60,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -382,7 +383,13 @@ public final class Backups implements AutoCloseable {
     }
 
     public ListBackupsResponse listBackups(ListBackupsRequest request, Caller caller) {
-        return read(caller, () -> onDemand.list(request));
+        return read(caller, new BackupPage(context, request, halfTime(caller))::read);
+    }
+
+    /// Returns a test whether half of the time that the caller has now has passed.
+    private static BooleanSupplier halfTime(Caller caller) {
+        long leftNanos = caller.deadline().timeRemaining(TimeUnit.NANOSECONDS);
+        return caller.deadline().offset(-leftNanos / 2, TimeUnit.NANOSECONDS)::isExpired;
     }
 
     public Backup deleteBackup(DeleteBackupRequest request, Caller caller) {
@@ -500,17 +507,14 @@ public final class Backups implements AutoCloseable {
 
     public ListRecoverableTablesResponse listRecoverableTables(
             ListRecoverableTablesRequest request, Caller caller) {
-        return ListRecoverableTablesResponse.newBuilder()
+        BooleanSupplier isLate = request.getPaged() ? halfTime(caller) : () -> false;
+        return read(caller, () -> points.recoverable(request, isLate)).toBuilder()
                 .addAllTablesWithoutRecovery(
                         optedOut().stream()
                                 .filter(name ->
                                         request.getTable().isEmpty()
                                                 || request.getTable().equals(name))
                                 .toList())
-                .addAllTables(
-                        read(
-                                caller,
-                                () -> points.recoverable(request.getTable(), request.getArchive())))
                 .build();
     }
 

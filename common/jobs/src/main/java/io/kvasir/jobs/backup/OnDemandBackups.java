@@ -6,20 +6,15 @@ import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.jobs.Job;
 import io.kvasir.model.Versions;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.BackupJobState;
 import io.kvasir.proto.v1.Backup;
-import io.kvasir.proto.v1.ListBackupsRequest;
-import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.routing.Caller;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.stream.Gatherers;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +22,6 @@ import org.slf4j.LoggerFactory;
 /// or has failed; otherwise only its archive knows it.
 public final class OnDemandBackups {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandBackups.class);
-    private static final int PAGE_MAX = 100;
-    private static final int CONCURRENT_READS = 16;
     private static final int RELEASE_SECONDS = 1;
 
     private final BackupContext context;
@@ -138,7 +131,7 @@ public final class OnDemandBackups {
         return new RequestFailedException(ErrorCode.BACKUP_NOT_FOUND, "Backup not found: " + id);
     }
 
-    private static Backup ofJob(Job job) {
+    static Backup ofJob(Job job) {
         Backup backup = BackupJob.state(job).getBackup();
         return backup.getError().isEmpty()
                 ? backup.toBuilder().setError(job.error()).build()
@@ -165,10 +158,18 @@ public final class OnDemandBackups {
     }
 
     Optional<Backup> stored(String archive, String id) {
+        return read(archive, id, context.catalog(archive)::describe);
+    }
+
+    /// Like `stored`, for a backup that a listing has just shown.
+    Optional<Backup> listed(String archive, String id) {
+        return read(archive, id, context.catalog(archive)::describeListed);
+    }
+
+    private static Optional<Backup> read(
+            String archive, String id, Function<String, Optional<Backup>> reader) {
         try {
-            return context.catalog(archive)
-                    .describe(id)
-                    .map(backup -> backup.toBuilder().setArchive(archive).build());
+            return reader.apply(id).map(backup -> backup.toBuilder().setArchive(archive).build());
         } catch (CorruptArchiveException e) {
             return Optional.of(
                     Backup.newBuilder()
@@ -179,60 +180,6 @@ public final class OnDemandBackups {
                             .setError(String.valueOf(e.getMessage()))
                             .build());
         }
-    }
-
-    ListBackupsResponse list(ListBackupsRequest request) {
-        if (request.getLimit() < 0 || request.getLimit() > PAGE_MAX) {
-            throw new InvalidArgumentException(
-                    "limit is "
-                            + Integer.toUnsignedString(request.getLimit())
-                            + "; it must be from 1 to "
-                            + PAGE_MAX);
-        }
-        int limit = request.getLimit() == 0 ? PAGE_MAX : request.getLimit();
-        // Jobs first: a backup that completes meanwhile is then in the archive's listing.
-        TreeMap<String, Supplier<Optional<Backup>>> all = new TreeMap<>();
-        context.jobs()
-                .list(BackupJob.KIND, "")
-                .forEach(job -> all.put(job.id(), () -> Optional.of(ofJob(job))));
-        for (String archive : context.archives(request.getArchive())) {
-            context.catalog(archive)
-                    .ids(request.getTable(), request.getName())
-                    .forEach(id -> all.putIfAbsent(id, () -> stored(archive, id)));
-            if (request.getIncludeUnreadable()) {
-                for (Backup each : context.catalog(archive).incomplete()) {
-                    Backup found = each.toBuilder().setArchive(archive).build();
-                    all.putIfAbsent(each.getId(), () -> Optional.of(found));
-                }
-            }
-        }
-        List<Backup> found =
-                all.tailMap(request.getExclusiveStartId(), false).values().stream()
-                        .gather(Gatherers.mapConcurrent(CONCURRENT_READS, Supplier::get))
-                        .flatMap(Optional::stream)
-                        .filter(backup -> matches(backup, request))
-                        .limit(limit + 1L)
-                        .toList();
-        return ListBackupsResponse.newBuilder()
-                .addAllBackups(found.subList(0, Math.min(limit, found.size())))
-                .setLastEvaluatedId(found.size() > limit ? found.get(limit - 1).getId() : "")
-                .build();
-    }
-
-    private static boolean matches(Backup backup, ListBackupsRequest filter) {
-        boolean mayBeAny = filter.getIncludeUnreadable() && !backup.hasTable();
-        return backup.getState() != Backup.State.DELETED
-                && (mayBeAny
-                        || filter.getTable().isEmpty()
-                        || filter.getTable().equals(backup.getTable().getName()))
-                && (mayBeAny
-                        || filter.getName().isEmpty()
-                        || filter.getName().equals(backup.getName()))
-                && (filter.getArchive().isEmpty()
-                        || filter.getArchive().equals(backup.getArchive()))
-                && (!filter.hasScheduled() || filter.getScheduled() == backup.getScheduled())
-                && backup.getTimeMs() >= filter.getFromMs()
-                && (filter.getToMs() == 0 || backup.getTimeMs() < filter.getToMs());
     }
 
     Backup delete(Backup backup, Caller caller) {

@@ -19,6 +19,8 @@ import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.internal.v1.RestorePoint;
 import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.ListRecoverableTablesResponse;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.RestoreSource;
@@ -27,17 +29,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +55,6 @@ public final class RestorePoints {
 
     private static final int CALL_SECONDS = 15;
     private static final int FACTS_MAX = 10;
-    private static final int CONCURRENT_READS = 16;
 
     /// The tolerance for a caller whose clock is ahead.
     private static final long FUTURE_MS_MAX = 1000;
@@ -315,22 +318,46 @@ public final class RestorePoints {
 
     private List<RecoveryStatus> recoverable(
             String table, String archiveName, Predicate<String> ids) {
-        List<RecoveryStatus> found = new ArrayList<>();
-        for (String name : context.archives(archiveName)) {
+        var request =
+                ListRecoverableTablesRequest.newBuilder().setTable(table).setArchive(archiveName);
+        return recoverable(request.build(), ids, () -> false).getTablesList();
+    }
+
+    /// Lists a page of the archived tables, which are taken in the order of their ids.
+    ///
+    /// @param isLate ends the page, because each table costs several requests to the store
+    ListRecoverableTablesResponse recoverable(
+            ListRecoverableTablesRequest request, BooleanSupplier isLate) {
+        return recoverable(request, id -> id.compareTo(request.getExclusiveStartId()) > 0, isLate);
+    }
+
+    private ListRecoverableTablesResponse recoverable(
+            ListRecoverableTablesRequest request, Predicate<String> ids, BooleanSupplier isLate) {
+        boolean isAll = request.getTable().isEmpty();
+        List<String> names = context.archives(request.getArchive());
+        NavigableMap<String, List<Supplier<RecoveryStatus>>> readers = new TreeMap<>();
+        for (String name : names) {
             IdleSpans idle = idleSpans(name);
-            List<TableArchive> archives =
-                    TableArchive.all(context.store(name), table).stream()
-                            .filter(archive -> ids.test(archive.id()))
-                            .toList();
-            Function<TableArchive, RecoveryStatus> read =
-                    archive -> listed(name, archive, idle, table.isEmpty());
-            // Each table costs several requests to the store, and all must fit into one call.
-            (table.isEmpty() && archives.size() > 1
-                            ? archives.stream()
-                                    .gather(Gatherers.mapConcurrent(CONCURRENT_READS, read))
-                            : archives.stream().map(read))
-                    .filter(listed -> table.isEmpty() || !listed.getTable().isEmpty())
+            for (TableArchive archive : TableArchive.all(context.store(name), request.getTable())) {
+                if (ids.test(archive.id())) {
+                    readers.computeIfAbsent(archive.id(), _ -> new ArrayList<>())
+                            .add(() -> listed(name, archive, idle, isAll));
+                }
+            }
+        }
+        Iterator<List<RecoveryStatus>> read =
+                context.readAhead(names)
+                        .map(readers.values(), each -> each.stream().map(Supplier::get).toList());
+        var page = ListRecoverableTablesResponse.newBuilder();
+        List<RecoveryStatus> found = new ArrayList<>();
+        for (String id : readers.keySet()) {
+            read.next().stream()
+                    .filter(listed -> isAll || !listed.getTable().isEmpty())
                     .forEach(found::add);
+            if (isLate.getAsBoolean() && !id.equals(readers.lastKey())) {
+                page.setLastEvaluatedId(id);
+                break;
+            }
         }
         found.sort(
                 Comparator.comparing(RecoveryStatus::getTable)
@@ -338,7 +365,7 @@ public final class RestorePoints {
                                 status.getWindowsCount() == 0
                                         ? 0
                                         : status.getWindowsList().getLast().getToMs()));
-        return found;
+        return page.addAllTables(found).build();
     }
 
     private RecoveryStatus listed(

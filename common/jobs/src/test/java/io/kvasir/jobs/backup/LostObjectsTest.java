@@ -110,17 +110,16 @@ class LostObjectsTest {
                     lose("backups/" + id + "/manifest");
                 });
         var request = ListBackupsRequest.newBuilder().setName("nightly");
-        OnDemandBackups backups = new OnDemandBackups(context);
-        assertThat(backups.list(request.build()).getBackupsList()).isEmpty();
+        assertThat(list(request)).isEmpty();
 
         request.setIncludeUnreadable(true);
-        assertThat(backups.list(request.build()).getBackupsList())
+        assertThat(list(request))
                 .map(each -> each.getId() + " " + each.getState())
                 .containsExactly(NIGHTLY + " FAILED");
 
         objects.put("backup-data/" + NIGHTLY + "/items", new byte[0]);
         lose("backups/");
-        assertThat(backups.list(request.build()).getBackupsList())
+        assertThat(list(request))
                 .map(each -> each.getId() + " " + each.getState())
                 .containsExactly(NIGHTLY + " CREATING");
     }
@@ -138,6 +137,10 @@ class LostObjectsTest {
         assertThat(new RestorePoints(context).recoverable("", ""))
                 .map(each -> each.getTableId() + " " + each.getWindowsCount())
                 .containsExactly("other 0", "id 1");
+    }
+
+    private List<Backup> list(ListBackupsRequest.Builder request) {
+        return new BackupPage(context, request.build(), () -> false).read().getBackupsList();
     }
 
     private RecoveryStatus listed() {

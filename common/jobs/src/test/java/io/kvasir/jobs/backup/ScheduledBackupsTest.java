@@ -229,14 +229,11 @@ class ScheduledBackupsTest {
     void listsScheduledBackupsApart() {
         run("daily=3", 1);
         String own = cluster.backUp("Orders", "own");
-        OnDemandBackups backups = new OnDemandBackups(router.context);
         var request = ListBackupsRequest.newBuilder();
 
-        assertThat(backups.list(request.build()).getBackupsList()).hasSize(3);
-        assertThat(backups.list(request.setScheduled(true).build()).getBackupsList()).hasSize(2);
-        assertThat(backups.list(request.setScheduled(false).build()).getBackupsList())
-                .map(Backup::getId)
-                .containsExactly(own);
+        assertThat(list(request)).hasSize(3);
+        assertThat(list(request.setScheduled(true))).hasSize(2);
+        assertThat(list(request.setScheduled(false))).map(Backup::getId).containsExactly(own);
     }
 
     @Test
@@ -263,6 +260,10 @@ class ScheduledBackupsTest {
         assertThat(backups.stream().map(Backup::getTimeMs).distinct())
                 .hasSize(Math.ceilDiv(tables, 100));
         assertThat(cluster.archiveListings).isLessThan(tables / 25);
+    }
+
+    private List<Backup> list(ListBackupsRequest.Builder request) {
+        return new BackupPage(router.context, request.build(), () -> false).read().getBackupsList();
     }
 
     private void run(String schedule, int days) {

@@ -121,14 +121,17 @@ public final class BackupOperations {
             }
             reply.endList();
             if (!page.getLastEvaluatedId().isEmpty()) {
-                Backup last = page.getBackupsList().getLast();
+                // A page that has run out of time can be empty.
+                String table =
+                        page.getBackupsList().reversed().stream()
+                                .limit(1)
+                                .filter(Backup::hasTable)
+                                .map(last -> last.getTable().getName())
+                                .filter(namespace::contains)
+                                .findFirst()
+                                .orElse("unknown");
                 reply.text(
-                        "LastEvaluatedBackupArn",
-                        arn.ofBackup(
-                                last.hasTable() && namespace.contains(last.getTable().getName())
-                                        ? last.getTable().getName()
-                                        : "unknown",
-                                page.getLastEvaluatedId()));
+                        "LastEvaluatedBackupArn", arn.ofBackup(table, page.getLastEvaluatedId()));
             }
         });
     }
