@@ -80,7 +80,13 @@ final class JobCache {
 
     private void load(Instant now) {
         Map<Job.Key, Job> all = new LinkedHashMap<>();
+        // Notes are never due, but change often.
+        List<Job.Key> notes =
+                keysByHash.values().stream()
+                        .filter(key -> key.kind().equals(Jobs.NOTE_KIND))
+                        .toList();
         keysByHash.clear();
+        notes.forEach(this::expect);
         source.dueBy(now.plus(HORIZON)).forEach(job -> all.put(job.key(), job));
         all.keySet().forEach(this::expect);
         jobs = Collections.unmodifiableMap(all);

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 /// The jobs of a cluster. Methods block and fail like those of [JobStore].
 public final class Jobs {
     static final int CONFLICTS_MAX = 20;
+    static final String NOTE_KIND = "note";
 
     private static final Duration STRANDED_AFTER = Duration.ofMinutes(15);
 
@@ -76,6 +77,24 @@ public final class Jobs {
                                 .setState(state.toByteString())
                                 .setCreatedMillis(clock.millis())),
                 "");
+    }
+
+    /// Returns a note, which is a value that routers share. It is stored as a job that has ended.
+    public Optional<Job> note(String id) {
+        return store.get(NOTE_KIND, id);
+    }
+
+    /// Replaces a note, unless another router does so during this call. Either way, it gets a new
+    /// revision.
+    public void writeNote(String id, Message state) {
+        store.put(
+                Job.revised(
+                        StoredJob.newBuilder()
+                                .setKind(NOTE_KIND)
+                                .setId(id)
+                                .setState(state.toByteString())
+                                .setCreatedMillis(clock.millis())),
+                note(id).map(old -> old.stored().getRevision()).orElse(""));
     }
 
     public Optional<Job> get(String kind, String id) {

@@ -66,6 +66,9 @@ public final class TableJobStore implements JobStore, JobCache.Source {
 
     @Override
     public Optional<Job> get(String kind, String id) {
+        if (kind.equals(Jobs.NOTE_KIND)) {
+            cache.expect(new Job.Key(kind, id));
+        }
         return id.isEmpty()
                 ? Optional.empty()
                 : query("kind = :kind AND id = :id", kind, id).stream().findFirst();

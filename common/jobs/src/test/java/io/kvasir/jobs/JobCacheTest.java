@@ -71,6 +71,19 @@ class JobCacheTest {
     }
 
     @Test
+    void aChangedNoteCausesNoScanAlsoAfterAReload() {
+        cache.expect(new Job.Key(Jobs.NOTE_KIND, "turn"));
+        isReset = true;
+        upcoming();
+        recordsRead = 0;
+        Bytes key = GlobalKey.of(TABLE, Bytes.utf8(Jobs.NOTE_KIND), Bytes.utf8("turn"));
+        hashes.addAll(List.of(KeyHashes.item(key, 0), KeyHashes.collection(key, 0)));
+
+        assertThat(upcoming()).hasSize(1000);
+        assertThat(recordsRead).isOne();
+    }
+
+    @Test
     void repeatsAFailedRead() {
         Job woken = write("job1", Duration.ZERO);
         isDown = true;

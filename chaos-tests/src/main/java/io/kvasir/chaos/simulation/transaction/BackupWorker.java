@@ -27,7 +27,7 @@ public record BackupWorker(
     public JobHandler handler(Job job) {
         return switch (job.kind()) {
             case BackupJob.KIND -> new BackupJob(context);
-            case RecoveryJob.KIND -> new RecoveryJob(context);
+            case RecoveryJob.KIND -> new RecoveryJob(context, /* startedMs= */ 0);
             case IdleRecoveryJob.KIND -> new IdleRecoveryJob(context);
             case RangeRestore.KIND -> new RangeRestore(context);
             default -> new CaptureJobs(context);

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 ///
 /// A heartbeat is an empty object named `beat-TIME-led-WRITER`, or `beat-TIME-alone-WRITER` if its
 /// router could not reach the control plane's leader. Each has a new name, because stores limit the
-/// versions of one object. Routers find them in the listing of the [ArchiveMarks], which they read
-/// every 30 seconds anyway.
+/// versions of one object. Routers find them in the listing of the [ArchiveMarks], which they check
+/// every 30 seconds anyway, or learn of the newest from the router that wrote it.
 ///
 /// - Routers with a leader take turns: each writes only if none of them has within [#PAUSE_MIN]. So
 ///   the number of writes is bounded, however many routers there are.
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 ///
 /// Readers look for names that they have not seen before, and so trust no clock.
 public record Heartbeats(ArchiveMarks marks) {
-    private static final Duration PAUSE_MIN = Duration.ofSeconds(20);
+    public static final Duration PAUSE_MIN = Duration.ofSeconds(20);
     private static final Duration KEPT_MIN = Duration.ofMinutes(5);
     private static final int REPLACED_MAX = 100;
     private static final int WRITER_CHARS_MAX = 100;
@@ -69,6 +69,21 @@ public record Heartbeats(ArchiveMarks marks) {
                 .flatMap(name -> NAME.matcher(name).results())
                 .map(Beat::of)
                 .toList();
+    }
+
+    /// Returns the names that change only with the cluster's state.
+    public static List<String> otherMarks(ArchiveMarks.Listing listing) {
+        return listing.names().stream().filter(NAME.asMatchPredicate().negate()).toList();
+    }
+
+    /// Returns the time of the newest heartbeat to which others yield, once this one is written if
+    /// it is due; 0 if there is none.
+    public static long coveredAtMs(ArchiveMarks.Listing listing, Beat beat) {
+        return in(listing).stream()
+                .filter(beat::yieldsTo)
+                .mapToLong(Beat::atMs)
+                .max()
+                .orElse(beat.hasLeader ? beat.atMs : 0);
     }
 
     public static boolean isDue(ArchiveMarks.Listing listing, Beat beat) {

@@ -26,20 +26,33 @@ public final class HistoryMarks {
     public HistoryMarks(BackupStore archive, long cluster) {
         this.archive = archive;
         this.directory = MapCopies.directory(cluster);
-        this.marks =
-                CopyNames.list(archive, directory).stream()
-                        .map(NAME::matcher)
-                        .filter(Matcher::matches)
-                        .map(name ->
-                                new Mark(
-                                        HexFormat.fromHexDigitsToLong(name.group(1)),
-                                        HexFormat.fromHexDigitsToLong(name.group(2))))
-                        .toList();
+        this.marks = parse(CopyNames.list(archive, directory));
+    }
+
+    private static List<Mark> parse(List<String> names) {
+        return names.stream()
+                .map(NAME::matcher)
+                .filter(Matcher::matches)
+                .map(name ->
+                        new Mark(
+                                HexFormat.fromHexDigitsToLong(name.group(1)),
+                                HexFormat.fromHexDigitsToLong(name.group(2))))
+                .toList();
     }
 
     /// Whether the listing has a marker, which only a cluster of level 12 or later writes.
     public static boolean existIn(ArchiveMarks.Listing listing) {
         return listing.names().stream().anyMatch(NAME.asMatchPredicate());
+    }
+
+    /// Whether another listing has the same markers.
+    public boolean agreesWith(ArchiveMarks.Listing listing) {
+        return marks.equals(parse(listing.names()));
+    }
+
+    /// Whether [#replaceWith] would change nothing.
+    public boolean isOnly(long history, long marker) {
+        return marks.equals(List.of(new Mark(history, marker)));
     }
 
     /// The number of the newest history.

@@ -113,9 +113,12 @@ public final class TableArchive {
         return id;
     }
 
-    /// Adds the table to the archive's list of tables.
+    /// Adds the table to the archive's list of tables, unless it is there: stores limit the
+    /// versions of one object.
     public void register(String tableName) {
-        archive.mark(directory(tableName) + id);
+        if (!archive.list(directory(tableName)).contains(id)) {
+            archive.mark(directory(tableName) + id);
+        }
     }
 
     /// Returns the name of the table's entry in the archive's list of tables, if that entry is

@@ -172,6 +172,20 @@ public final class Timeline {
                 .toList();
     }
 
+    /// Returns a horizon below which a garbage collection deletes no manifest, also after the last
+    /// segment has grown.
+    public long firstExpiry() {
+        if (bases.isEmpty() || segments.isEmpty()) {
+            return 0;
+        }
+        long first = bases.stream().skip(1).mapToLong(Span::to).min().orElse(Long.MAX_VALUE);
+        if (reach(start()) < end()) {
+            first = Math.min(first, reach(start()));
+        }
+        long oldest = segments.getFirst().to();
+        return oldest < start() ? Math.min(first, oldest) : first;
+    }
+
     /// Returns the lowest version whose objects are needed to restore `horizon` or anything later.
     long neededFrom(long horizon) {
         long needed = baseFor(horizon).map(Span::from).orElse(horizon);

@@ -1,9 +1,12 @@
 package io.kvasir.jobs.backup;
 
+import com.google.protobuf.Empty;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.jobs.Job;
+import io.kvasir.jobs.Jobs;
 import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.HealthReports;
@@ -21,10 +24,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +40,11 @@ final class BackupAges {
 
     private static final Duration STALLED_AFTER = Duration.ofMinutes(5);
 
+    private static final String CHANGE_NOTE = "backups-changed";
+
+    /// The pause after a listing of the backups, for each thousand names.
+    private static final Duration LISTING_PAUSE = Duration.ofSeconds(10);
+
     private record Taken(String tableId, long timeMs) {}
 
     private final BackupContext context;
@@ -46,9 +53,12 @@ final class BackupAges {
     private final MultiGauge onDemand;
     private final Map<String, Long> archivedMs = new ConcurrentHashMap<>();
     private final Map<String, Long> backedUpMs = new ConcurrentHashMap<>();
-    private final Map<String, Taken> backups = new HashMap<>();
+    private final Map<String, Taken> backups = new ConcurrentHashMap<>();
     private List<?> shown = List.of();
-    private List<?> shownOnDemand = List.of();
+    private List<?> listedFor = List.of();
+    private long listedAtMs;
+    private long listingPauseMs;
+    private Map<String, Long> newestByTableId = Map.of();
     private ClusterMap examined = ClusterMap.EMPTY;
     private List<Table> recovered = List.of();
     private volatile List<HealthProblem> problems = List.of();
@@ -191,55 +201,72 @@ final class BackupAges {
                 .isPresent();
     }
 
+    /// Makes all routers list the backups again, after one was completed or deleted.
+    static void announceChange(Jobs jobs) {
+        if (jobs.supports(Level.REVERTED_DISKS)) {
+            jobs.writeNote(CHANGE_NOTE, Empty.getDefaultInstance());
+        }
+    }
+
+    /// Accesses the archives only after a change, once all routers announce their changes.
     void refreshOnDemand() {
-        if (maps.get().table(SystemTableNames.JOBS).isEmpty()) {
-            return;
-        }
         ClusterMap map = maps.get();
-        Map<String, BackupCatalog.Listing> listings = new LinkedHashMap<>();
-        context.archives("")
-                .forEach(archive -> listings.put(archive, context.catalog(archive).listing()));
-        List<?> inputs =
-                List.of(map, listings.values().stream().map(BackupCatalog.Listing::names).toList());
-        if (inputs.equals(shownOnDemand)) {
+        if (map.table(SystemTableNames.JOBS).isEmpty()) {
             return;
         }
+        List<?> inputs = List.of(context.stores(), context.jobs().note(CHANGE_NOTE));
+        boolean mayHaveChanged =
+                !inputs.equals(listedFor) || !context.jobs().supports(Level.REVERTED_DISKS);
+        if (mayHaveChanged && Math.abs(context.nowMs() - listedAtMs) >= listingPauseMs) {
+            listBackups(map.tables());
+            listedFor = inputs;
+        }
+        publish(onDemand, backedUpMs, map.tables(), newestByTableId);
+    }
+
+    private void listBackups(Collection<Table> tables) {
         Set<String> listed = new HashSet<>();
         Map<String, Long> newest = new HashMap<>();
+        int names = 0;
         for (String archive : context.archives("")) {
-            BackupCatalog.Listing listing = Objects.requireNonNull(listings.get(archive));
-            if (listing.names().isEmpty()) {
-                continue;
-            }
+            BackupCatalog.Listing listing = context.catalog(archive).listing();
+            names += listing.names().size();
             listed.addAll(listing.ids("", ""));
-            for (Table table : map.tables()) {
-                for (String id : listing.ids(table.name().value(), "").reversed()) {
-                    Optional<Taken> taken =
-                            taken(archive, id).filter(each -> each.tableId().equals(table.id()));
-                    if (taken.isPresent()) {
-                        newest.merge(table.id(), taken.get().timeMs(), Math::max);
-                        break;
-                    }
-                }
-            }
+            Iterator<Optional<Taken>> found =
+                    context.store(archive)
+                            .readAhead()
+                            .map(
+                                    listing.names().isEmpty() ? List.of() : tables,
+                                    table -> newest(archive, listing, table));
+            found.forEachRemaining(each ->
+                    each.ifPresent(
+                            taken -> newest.merge(taken.tableId(), taken.timeMs(), Math::max)));
         }
         backups.keySet().retainAll(listed);
-        publish(onDemand, backedUpMs, map.tables(), newest);
-        shownOnDemand = inputs;
+        newestByTableId = newest;
+        listedAtMs = context.nowMs();
+        listingPauseMs = LISTING_PAUSE.multipliedBy(names / 1000).toMillis();
+    }
+
+    private Optional<Taken> newest(String archive, BackupCatalog.Listing listing, Table table) {
+        return listing.ids(table.name().value(), "").reversed().stream()
+                .flatMap(id -> taken(archive, id).stream())
+                .filter(each -> each.tableId().equals(table.id()))
+                .findFirst();
     }
 
     private Optional<Taken> taken(String archive, String id) {
-        return Optional.ofNullable(
-                backups.computeIfAbsent(
-                        id,
-                        _ ->
+        Optional<Taken> taken =
+                Optional.ofNullable(backups.get(id))
+                        .or(() ->
                                 new OnDemandBackups(context)
-                                        .stored(archive, id)
+                                        .listed(archive, id)
                                         .map(backup ->
                                                 new Taken(
                                                         backup.getTable().getId(),
-                                                        backup.getTimeMs()))
-                                        .orElse(null)));
+                                                        backup.getTimeMs())));
+        taken.ifPresent(found -> backups.put(id, found));
+        return taken;
     }
 
     private void publish(

@@ -77,6 +77,7 @@ public final class BackupJob implements JobHandler {
                 return JobResult.again(Lease.DURATION);
             }
         }
+        BackupAges.announceChange(context.jobs());
         return backup.getState() == Backup.State.FAILED
                 ? JobResult.failed(backup.getError())
                 : JobResult.DELETED;

@@ -133,7 +133,8 @@ public final class Backups implements AutoCloseable {
                 new StateCopier(
                         context,
                         archived ->
-                                managed.markState(archived, Deadline.after(10, TimeUnit.SECONDS)));
+                                managed.markState(archived, Deadline.after(10, TimeUnit.SECONDS)),
+                        () -> open.defaultMarks());
     }
 
     /// @param wanted empty if the schedule is off
@@ -157,7 +158,7 @@ public final class Backups implements AutoCloseable {
     /// @param held if it has an active setup, that describes the first archive
     /// @throws InvalidArgumentException if a key file is unusable; nothing is changed
     public void use(Archives archives, HeldBackupSetup held) {
-        open = OpenArchives.of(archives, held, () -> core.map().cluster());
+        open = OpenArchives.of(archives, held, () -> core.map().cluster(), context.jobs());
     }
 
     /// Whether `kvasir backup setup` was used.

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// store that fails changes no verdict, because its jobs fail by themselves. The archive of `kvasir
 /// backup setup` got its identity from that command, so a router that finds none there has the
 /// wrong directory. A check of the default archive also writes its [Heartbeats], and keeps what a
-/// rebuild needs up to date.
+/// rebuild needs up to date. While nothing changes, routers take [ArchiveTurns] to check a bucket.
 final class CheckedArchive {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedArchive.class);
     private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(1).toNanos();
@@ -39,11 +39,14 @@ final class CheckedArchive {
     private final Optional<BackupSetup> setup;
     private final boolean isDefault;
     private final LongSupplier cluster;
-    private final long openedNanos = System.nanoTime();
+    private final Optional<ArchiveTurns> turns;
+    private final LongSupplier nanoTime;
+    private final long openedNanos;
+    private volatile Optional<ArchiveMarks.Listing> latest = Optional.empty();
     private volatile ArchiveView view;
     private volatile boolean wasTried;
     private volatile boolean isClaimed;
-    private long dueNanos = openedNanos;
+    private long dueNanos;
     private long pauseNanos = PAUSE_NANOS_MIN;
     private int failures;
     private Optional<List<String>> storedNames = Optional.empty();
@@ -61,12 +64,19 @@ final class CheckedArchive {
 
     /// @param setup present if the cluster holds this archive's key
     /// @param cluster 0 while it is unknown
+    /// @param turns empty if this router makes all its checks
     CheckedArchive(
             String name,
             BackupStore store,
             Optional<BackupSetup> setup,
             boolean isDefault,
-            LongSupplier cluster) {
+            LongSupplier cluster,
+            Optional<ArchiveTurns> turns,
+            LongSupplier nanoTime) {
+        this.turns = turns;
+        this.nanoTime = nanoTime;
+        this.openedNanos = nanoTime.getAsLong();
+        this.dueNanos = openedNanos;
         this.unguarded = store;
         this.guarded = store.guardedBy(this::requireUsable);
         this.setup = setup;
@@ -89,9 +99,14 @@ final class CheckedArchive {
         return view;
     }
 
+    /// The marks as of about a minute ago; empty unless the last check has passed.
+    Optional<ArchiveMarks.Listing> latest() {
+        return latest;
+    }
+
     boolean allowsJobs() {
         return view.getMismatch().isEmpty()
-                && (wasTried || System.nanoTime() - openedNanos > FIRST_CHECK_NANOS_MAX);
+                && (wasTried || nanoTime.getAsLong() - openedNanos > FIRST_CHECK_NANOS_MAX);
     }
 
     /// @throws UncheckedIOException if this router must not write to the archive
@@ -114,20 +129,30 @@ final class CheckedArchive {
             wasTried = true;
             return;
         }
-        if (System.nanoTime() - dueNanos < 0 || cluster.getAsLong() == 0) {
+        long nowNanos = nanoTime.getAsLong();
+        if (nowNanos - dueNanos < 0 || cluster.getAsLong() == 0) {
+            return;
+        }
+        Optional<ArchiveTurns> shared =
+                turns.filter(_ -> pauseNanos == PAUSE_NANOS_MAX && latest.isPresent());
+        if (shared.isPresent() && shared.get().isTaken(() -> writer.beat().hasLeader())) {
+            dueNanos = nowNanos + pauseNanos;
             return;
         }
         ArchiveView before = view;
         try {
             ArchiveMarks.Listing listing = check(isDefault || isClaimed);
             wasTried = true;
-            if (isDefault && view.getMismatch().isEmpty()) {
-                write(listing, writer);
+            latest = Optional.of(listing).filter(_ -> view.getMismatch().isEmpty());
+            if (view.getMismatch().isEmpty()) {
+                long coveredAtMs = isDefault ? write(listing, writer) : writer.beat().atMs();
+                shared.ifPresent(each -> each.share(listing, coveredAtMs));
             }
             failures = 0;
             view = view.toBuilder().clearError().build();
         } catch (RuntimeException e) {
             wasTried = true;
+            latest = Optional.empty();
             LOG.debug("Cannot check the archive {}: {}", view.getName(), e.getMessage());
             if (++failures >= FAILURES_REPORTED_MIN && setup.isPresent()) {
                 view = view.toBuilder().setError(String.valueOf(e.getMessage())).build();
@@ -139,7 +164,7 @@ final class CheckedArchive {
                         ? Math.min(
                                 2 * pauseNanos, isWell ? PAUSE_NANOS_MAX : BLOCKED_PAUSE_NANOS_MAX)
                         : PAUSE_NANOS_MIN;
-        dueNanos = System.nanoTime() + pauseNanos;
+        dueNanos = nanoTime.getAsLong() + pauseNanos;
     }
 
     private ArchiveMarks marks() {
@@ -193,7 +218,8 @@ final class CheckedArchive {
         }
     }
 
-    void write(ArchiveMarks.Listing listing, Writer writer) {
+    /// @return see [Heartbeats#coveredAtMs]
+    long write(ArchiveMarks.Listing listing, Writer writer) {
         Heartbeats.Beat beat = writer.beat();
         boolean isDue = Heartbeats.isDue(listing, beat);
         // A router that has missed a rotation would lock the new recovery file out. One that has
@@ -210,6 +236,7 @@ final class CheckedArchive {
         if (isDue) {
             new Heartbeats(marks()).write(listing, beat);
         }
+        return Heartbeats.coveredAtMs(listing, beat);
     }
 
     /// Leaves an equal object alone, because each write adds a version in a versioned bucket.

@@ -20,6 +20,8 @@ import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Table;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +33,9 @@ import java.util.concurrent.TimeUnit;
 /// The job that extends the restorable time of all idle tables of one archive, which is its id. A
 /// run takes one log entry in each of their partitions and writes one object. It wakes the
 /// [RecoveryJob] of each table that it cannot prove unchanged.
+///
+/// It also wakes one unchanged table now and then, whose job replaces a lost manifest. The rate is
+/// fixed, so that the requests to the archive do not grow with the number of idle tables.
 public record IdleRecoveryJob(BackupContext context) implements JobHandler {
     public static final String KIND = "recovery-idle";
 
@@ -40,6 +45,11 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
 
     /// Bounds the time by which an unavailable partition delays the tables of the others.
     private static final int CUT_SECONDS = 5;
+
+    /// One unchanged table is woken in so many runs, which makes ten tables in an hour.
+    private static final int RUNS_PER_EXAMINATION = 12;
+
+    private static final Duration EXAMINATION_PAUSE_MIN = Duration.ofHours(1);
 
     /// Creates an archive's job unless it exists, and runs one that a wrong clock has postponed.
     static void start(BackupContext context, String archive) {
@@ -112,6 +122,9 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
         IdleSpans next = new IdleSpans();
         Set<String> unchanged =
                 extend(tables, known, next, isIntact && context.jobs().allowsIdleTables());
+        if (known.nextSequence() % RUNS_PER_EXAMINATION == 0) {
+            longestIdle(tables, unchanged).ifPresent(unchanged::remove);
+        }
         IdleSpanList spans = next.toWire();
         try {
             // A table is woken only after the archive has advanced, so that the check above works.
@@ -133,6 +146,17 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
             }
         }
         return JobResult.again(context.interval());
+    }
+
+    /// Returns the id of the unchanged table that is next to be examined, if one is due.
+    private Optional<String> longestIdle(List<RecoveryJobState> tables, Set<String> unchanged) {
+        return tables.stream()
+                .filter(table -> unchanged.contains(table.getStatus().getTableId()))
+                .min(Comparator.comparingLong(RecoveryJobState::getArchivedAtMs))
+                .filter(table ->
+                        context.nowMs() - table.getArchivedAtMs()
+                                >= EXAMINATION_PAUSE_MIN.toMillis())
+                .map(table -> table.getStatus().getTableId());
     }
 
     private void wakeOthers(List<RecoveryJobState> tables, Set<String> unchanged, Lease lease) {

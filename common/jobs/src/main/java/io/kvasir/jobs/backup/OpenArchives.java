@@ -2,11 +2,13 @@ package io.kvasir.jobs.backup;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ReadAhead;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
+import io.kvasir.jobs.Jobs;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import java.util.LinkedHashMap;
@@ -33,7 +35,8 @@ record OpenArchives(
     private static final int DIRECTORY_READS_MAX = 16;
 
     /// Reads the key files, but does not access the stores.
-    static OpenArchives of(Archives archives, HeldBackupSetup held, LongSupplier cluster) {
+    static OpenArchives of(
+            Archives archives, HeldBackupSetup held, LongSupplier cluster, Jobs jobs) {
         Optional<BackupSetup> setup = Optional.of(held.getActive()).filter(_ -> held.hasActive());
         List<ByteString> keys =
                 Stream.concat(
@@ -60,12 +63,24 @@ record OpenArchives(
                                                             : DIRECTORY_READS_MAX)),
                                     setup.filter(_ -> isFirst),
                                     isFirst,
-                                    cluster);
+                                    cluster,
+                                    Optional.of(
+                                                    new ArchiveTurns(
+                                                            jobs,
+                                                            archive.name(),
+                                                            Thread::startVirtualThread))
+                                            .filter(_ -> isBucket),
+                                    System::nanoTime);
                         })
                         .toList();
         SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
         checked.forEach(each -> stores.put(each.view().getName(), each.store()));
         return new OpenArchives(all, checked, stores, setup);
+    }
+
+    /// See [CheckedArchive#latest].
+    Optional<ArchiveMarks.Listing> defaultMarks() {
+        return checked.stream().findFirst().flatMap(CheckedArchive::latest);
     }
 
     /// Returns the default archive with the keys that its file has now, so that new secrets never

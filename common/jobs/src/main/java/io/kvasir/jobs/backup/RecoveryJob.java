@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /// The job that archives one table continuously. Each run extends the log, continues a base if one
 /// is due, and collects garbage. The job outlives the table, until its last object has expired.
 ///
-/// After a segment without changes, it leaves the table to [IdleRecoveryJob] until the next garbage
-/// collection.
+/// After a segment without changes, it leaves the table to [IdleRecoveryJob]. It still runs every
+/// hour, but accesses the archive only once a base or a garbage collection is due.
 public final class RecoveryJob implements JobHandler {
     public static final String KIND = "recovery";
 
@@ -54,8 +54,15 @@ public final class RecoveryJob implements JobHandler {
 
     private final BackupContext context;
     private final CaptureJobs captures;
+    private final long startedMs;
 
     public RecoveryJob(BackupContext context) {
+        this(context, context.nowMs());
+    }
+
+    /// @param startedMs when this router started
+    public RecoveryJob(BackupContext context, long startedMs) {
+        this.startedMs = startedMs;
         this.context = context;
         this.captures = new CaptureJobs(context);
     }
@@ -100,7 +107,7 @@ public final class RecoveryJob implements JobHandler {
         jobs.update(
                 KIND,
                 id(table),
-                job -> state(job).toBuilder().setLogBytes(Long.MAX_VALUE / 2).build());
+                job -> state(job).toBuilder().clearIdle().setLogBytes(Long.MAX_VALUE / 2).build());
     }
 
     static RecoveryStatus.Builder settings(LiveTable table) {
@@ -181,6 +188,9 @@ public final class RecoveryJob implements JobHandler {
 
     @Override
     public JobResult run(Lease lease) {
+        if (staysIdle(state(lease.job()))) {
+            return withJitter(GRACE.toMillis());
+        }
         RecoveryJobState.Builder state = state(lease.job()).toBuilder().clearIdle();
         RecoveryStatus known = state.getStatus();
         TableArchive archive = context.tableArchive(known.getArchive(), known.getTableId());
@@ -233,6 +243,17 @@ public final class RecoveryJob implements JobHandler {
         return next;
     }
 
+    /// Whether an idle table needs nothing. After a start, the job's state may be that of a disk
+    /// snapshot, so it is compared with the archive once.
+    private boolean staysIdle(RecoveryJobState state) {
+        long nowMs = context.nowMs();
+        boolean hasGarbage = state.getCollectedAtMs() == 0 || state.getFailedCollections() > 0;
+        return nowMs < state.getIdle().getDueAtMs()
+                && !hasGarbage
+                && startedMs <= state.getArchivedAtMs()
+                && state.getArchivedAtMs() <= nowMs;
+    }
+
     /// Whether an hour has passed since the last collection. No collection is due while this router
     /// lacks the cluster time, because a clock that is ahead would expire objects early. The hour
     /// itself is measured by the wall clock, in either direction.
@@ -249,11 +270,13 @@ public final class RecoveryJob implements JobHandler {
                         + context.tables().clockSkewMs().orElse(0)
                         - state.getCollectedAtMs();
         long leftMs = GRACE.toMillis() - Math.abs(ageMs);
+        return leftMs <= 0 ? JobResult.again(context.interval()) : withJitter(leftMs);
+    }
+
+    private JobResult withJitter(long pauseMs) {
         return JobResult.again(
-                leftMs <= 0
-                        ? context.interval()
-                        : Duration.ofMillis(
-                                leftMs + context.random().nextLong(COLLECTION_JITTER.toMillis())));
+                Duration.ofMillis(
+                        pauseMs + context.random().nextLong(COLLECTION_JITTER.toMillis())));
     }
 
     private JobResult archive(LogArchiver log, RecoveryJobState.Builder state, Lease lease) {
@@ -286,18 +309,16 @@ public final class RecoveryJob implements JobHandler {
                 .setLogBytesPerMs(CaptureJobs.bytesPerMs(copy.state()))
                 .setLogBytes(
                         state.getLogBytes() + DataWriter.storedBytes(copy.state().getFilesList()));
-        review(log, segment, state);
-        idleIfUnchanged(log.capture().table(), segment, state);
+        Timeline timeline = log.archive().timeline();
+        review(log, segment, timeline, state);
+        idleIfUnchanged(log.capture().table(), segment, timeline, state);
         lease.checkpoint(state.build());
         captures.logs().delete(lease);
         if (!state.hasScan()) {
             captures.scans().delete(lease);
         }
         log.archive().deleteSuperseded(before.timeline());
-        before.timeline()
-                .lastSegment()
-                .filter(last -> last.to() <= segment.getFrom())
-                .ifPresent(last -> merge(log, last));
+        before.timeline().lastSegment().ifPresent(last -> mergeIfEnded(log, last, segment));
         if (state.hasIdle()) {
             return untilCollection(state);
         }
@@ -306,9 +327,11 @@ public final class RecoveryJob implements JobHandler {
 
     /// A segment that is not merged is only slower to restore, so a failure must not stop
     /// archiving.
-    private void merge(LogArchiver log, Span ended) {
+    private void mergeIfEnded(LogArchiver log, Span previous, PendingSegment next) {
         try {
-            log.archive().mergeSmallObjects(ended, context.random());
+            if (previous.to() <= next.getFrom()) {
+                log.archive().mergeSmallObjects(previous, context.random());
+            }
         } catch (UncheckedIOException | CorruptArchiveException e) {
             LOG.info(
                     "Cannot merge the archived changes of table {}: {}",
@@ -318,7 +341,10 @@ public final class RecoveryJob implements JobHandler {
     }
 
     private void idleIfUnchanged(
-            LiveTable table, PendingSegment segment, RecoveryJobState.Builder state) {
+            LiveTable table,
+            PendingSegment segment,
+            Timeline timeline,
+            RecoveryJobState.Builder state) {
         if (segment.getCopy().getBytes() == 0
                 && !state.hasScan()
                 && table.isServing()
@@ -326,11 +352,27 @@ public final class RecoveryJob implements JobHandler {
             IdleRecoveryJob.start(context, table.archive());
             state.getIdleBuilder()
                     .setAfter(segment.getCopy().getTo())
+                    .setDueAtMs(
+                            context.jobs().supports(Level.REVERTED_DISKS)
+                                    ? dueAtMs(table, timeline)
+                                    : 0)
                     .setDefinition(
                             IdleRecoveryJob.fingerprint(
                                     segment.getManifest().getTable(),
                                     segment.getManifest().getDays()));
         }
+    }
+
+    /// Returns when a table without writes needs its next base or garbage collection.
+    private static long dueAtMs(LiveTable table, Timeline timeline) {
+        return Math.min(
+                timeline.baseFor(timeline.end()).map(base -> renewalMs(base, table)).orElse(0L),
+                Versions.millis(timeline.firstExpiry()) + GRACE.plusDays(table.days()).toMillis());
+    }
+
+    private static long renewalMs(Span base, LiveTable table) {
+        return Versions.millis(base.to())
+                + Math.min(BASE_AGE_MAX.toMillis(), Duration.ofDays(table.days()).toMillis());
     }
 
     private CaptureJobs.Step<LogCopy> continueSegment(
@@ -357,11 +399,14 @@ public final class RecoveryJob implements JobHandler {
     }
 
     /// Starts or abandons a base after a new segment, and updates the status.
-    private void review(LogArchiver log, PendingSegment segment, RecoveryJobState.Builder state) {
+    private void review(
+            LogArchiver log,
+            PendingSegment segment,
+            Timeline timeline,
+            RecoveryJobState.Builder state) {
         LiveTable table = log.capture().table();
         long version = segment.getCopy().getTo();
         boolean isFinal = segment.getManifest().getDeleted();
-        Timeline timeline = log.archive().timeline();
         if (state.hasScan() && timeline.reach(state.getScan().getFrom()) < version) {
             state.clearScan();
         }
@@ -385,8 +430,7 @@ public final class RecoveryJob implements JobHandler {
     }
 
     private boolean isOutdated(Span base, LiveTable table, RecoveryJobState.Builder state) {
-        long ageMs = context.nowMs() - Versions.millis(base.to());
-        return ageMs > Math.min(BASE_AGE_MAX.toMillis(), Duration.ofDays(table.days()).toMillis())
+        return context.nowMs() > renewalMs(base, table)
                 || state.getLogBytes() > Math.max(RENEWAL_LOG_BYTES_MIN, state.getBaseBytes() / 2);
     }
 

@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.HistoryMarks;
@@ -37,6 +38,10 @@ final class StateCopier {
 
     private final BackupContext context;
     private final Function<MarkStateRequest, MarkStateResponse> controlPlane;
+    private final Supplier<Optional<ArchiveMarks.Listing>> checkedMarks;
+    private Optional<HistoryMarks> settled = Optional.empty();
+    private List<?> settledFor = List.of();
+    private long expiredHistory;
     private List<?> compared = List.of();
     private List<?> copiedMap = List.of();
     private List<?> copiedConfig = List.of();
@@ -46,6 +51,15 @@ final class StateCopier {
     private volatile Optional<HealthProblem> problem = Optional.empty();
 
     StateCopier(BackupContext context, Function<MarkStateRequest, MarkStateResponse> controlPlane) {
+        this(context, controlPlane, Optional::empty);
+    }
+
+    /// @param checkedMarks a recent listing of the default archive's marks, if there is one
+    StateCopier(
+            BackupContext context,
+            Function<MarkStateRequest, MarkStateResponse> controlPlane,
+            Supplier<Optional<ArchiveMarks.Listing>> checkedMarks) {
+        this.checkedMarks = checkedMarks;
         this.context = context;
         this.controlPlane = controlPlane;
     }
@@ -72,8 +86,10 @@ final class StateCopier {
             ClusterConfig config,
             Supplier<BackupStore> configStore) {
         BackupStore store = context.store("");
-        HistoryMarks marks = new HistoryMarks(store, map.cluster());
+        HistoryMarks marks = marks(store, map.cluster(), List.of(stores, map, config));
         MarkStateResponse state = mark(marks);
+        settled =
+                Optional.of(marks).filter(_ -> marks.isOnly(state.getHistory(), state.getMarker()));
         long history = state.getHistory();
         boolean isMarked = state.getMarker() != 0 || !marks.markers().isEmpty();
         List<?> mapContent = List.of(stores, history, map.version(), List.copyOf(map.tables()));
@@ -107,6 +123,17 @@ final class StateCopier {
 
     Optional<HealthProblem> problem() {
         return problem;
+    }
+
+    /// Lists the markers, unless the last round left them alone and nothing has changed since.
+    private HistoryMarks marks(BackupStore store, long cluster, List<?> inputs) {
+        Optional<HistoryMarks> known =
+                settled.filter(marks ->
+                        inputs.equals(settledFor)
+                                && checkedMarks.get().filter(marks::agreesWith).isPresent());
+        settled = Optional.empty();
+        settledFor = inputs;
+        return known.orElseGet(() -> new HistoryMarks(store, cluster));
     }
 
     private MarkStateResponse mark(HistoryMarks marks) {
@@ -152,11 +179,13 @@ final class StateCopier {
             adoptedHistory = history;
         }
         if (state.getBeganAtMs() > 0
+                && expiredHistory != history
                 && context.tables().clockSkewMs().isPresent()
                 && context.nowMs() - state.getBeganAtMs() > ABANDONED_MS) {
             MapCopies.deleteAbandoned(store, map.cluster(), history);
             if (archivedHistory == history) {
                 ConfigCopies.deleteAbandoned(store, map.cluster(), history);
+                expiredHistory = history;
             }
         }
     }

@@ -45,7 +45,15 @@ class CheckedArchiveTest {
     }
 
     private CheckedArchive router(Optional<BackupSetup> setup, ByteString... keys) {
-        CheckedArchive router = new CheckedArchive("main", store(keys), setup, true, () -> CLUSTER);
+        CheckedArchive router =
+                new CheckedArchive(
+                        "main",
+                        store(keys),
+                        setup,
+                        true,
+                        () -> CLUSTER,
+                        Optional.empty(),
+                        System::nanoTime);
         router.poll(new Writer(new Beat("router", 1, true), Optional.of(List.of()), true));
         return router;
     }
@@ -116,7 +124,14 @@ class CheckedArchiveTest {
     void rejectsAWriteWithAnotherKeyBeforeItsFirstPoll() {
         router(OLD);
         CheckedArchive wrong =
-                new CheckedArchive("main", store(NEW), Optional.empty(), false, () -> CLUSTER);
+                new CheckedArchive(
+                        "main",
+                        store(NEW),
+                        Optional.empty(),
+                        false,
+                        () -> CLUSTER,
+                        Optional.empty(),
+                        System::nanoTime);
 
         assertThatThrownBy(() -> MapCopies.write(wrong.store(), 0, MAP))
                 .isInstanceOf(UncheckedIOException.class)
@@ -205,7 +220,14 @@ class CheckedArchiveTest {
         marks.markMoved("last");
         BackupSetup old = BackupSetup.newBuilder().setRevision("old").build();
 
-        new CheckedArchive("main", store(NEW), Optional.of(old), true, () -> CLUSTER)
+        new CheckedArchive(
+                        "main",
+                        store(NEW),
+                        Optional.of(old),
+                        true,
+                        () -> CLUSTER,
+                        Optional.empty(),
+                        System::nanoTime)
                 .poll(new Writer(new Beat("router", 2, false), Optional.empty(), true));
 
         assertThat(marks.readSetup().getSetup().getRevision()).isEqualTo("last");

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.HashRanges;
+import io.kvasir.archive.format.Heartbeats;
 import io.kvasir.archive.format.KeySelection;
-import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
@@ -24,11 +25,13 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.Markers;
+import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogRecord;
 import io.kvasir.proto.internal.v1.RestorePart;
 import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.RecoveryWindow;
 import io.kvasir.proto.v1.RestoreSource;
@@ -67,7 +70,7 @@ class IdleRecoveryTest {
     private Level level = Level.OF_BUILD;
     private ClusterMap map = ClusterMap.EMPTY;
     private final Logs logs = new Logs();
-    private final MemoryObjectStore objects = new MemoryObjectStore();
+    private final CountedBucket objects = new CountedBucket();
     private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> now, () -> level);
     private final BackupContext context =
             new BackupContext(
@@ -279,6 +282,8 @@ class IdleRecoveryTest {
         List<List<String>> reasons = new ArrayList<>();
         for (RecoveryJob handler : List.of(failing, failing, new RecoveryJob(context))) {
             now = now.plus(Duration.ofHours(2));
+            // An expired pin, which each collection deletes.
+            context.tableArchive("main", TABLE).pin(1, 1);
             jobs.update(
                             RecoveryJob.KIND,
                             TABLE + "/main",
@@ -299,6 +304,106 @@ class IdleRecoveryTest {
         assertThat(reasons.getLast()).isEmpty();
     }
 
+    @Test
+    void anIdleHourCostsNoMoreWithManyTablesAndLittleMoreWithManyRouters() {
+        int few = new IdleRecoveryTest().requestsOfAnIdleHour(10, 1);
+
+        assertThat(new IdleRecoveryTest().requestsOfAnIdleHour(1000, 1))
+                .isLessThanOrEqualTo(few * 11 / 10);
+        assertThat(new IdleRecoveryTest().requestsOfAnIdleHour(10, 60))
+                .isLessThanOrEqualTo(few * 3 / 2);
+    }
+
+    private int requestsOfAnIdleHour(int tables, int routers) {
+        for (int i = 1; i <= tables; i++) {
+            put(i, 7);
+            var backup = Backup.newBuilder().setId(BackupCatalog.newId(i, context.random()));
+            backup.getTableBuilder().setName("table" + i).setId("table" + i);
+            context.catalog("").commit(BackupManifest.newBuilder().setBackup(backup).build());
+        }
+        new BackupWatcher(context, () -> map).wakeJobs();
+        IdleRouters cluster = new IdleRouters(context, objects, routers);
+        runFor(Duration.ofMinutes(10), cluster);
+        now = now.plus(Duration.ofHours(1));
+        runFor(Duration.ofMinutes(10), cluster);
+        objects.resetCounts();
+
+        runFor(Duration.ofHours(1), cluster);
+
+        assertThat(objects.writesByKey.values()).isNotEmpty().containsOnly(1);
+        assertThat(points.recoverable(TABLE, "").getFirst().getWindowsList().getLast().getToMs())
+                .isGreaterThan(context.nowMs() - 2 * INTERVAL.toMillis());
+        return objects.requests;
+    }
+
+    /// The router that wrote the last heartbeat stops, until only one is left.
+    @Test
+    void routersThatTakeTurnsLeaveNoLongPauseBetweenHeartbeats() {
+        IdleRouters cluster = new IdleRouters(context, objects, 20);
+        runFor(Duration.ofMinutes(3), cluster);
+        for (int left = 20; left > 1; left--) {
+            cluster.stop(cluster.heartbeats().getLast().writer());
+            for (int second = 0; second < 100; second++) {
+                runFor(Duration.ofSeconds(1), cluster);
+                assertThat(context.nowMs() - cluster.heartbeats().getLast().atMs())
+                        .isLessThanOrEqualTo(50_000);
+            }
+        }
+    }
+
+    @Test
+    void routersThatTakeTurnsStillShowThatTheyAreCutOffAndNoticeANewKey() {
+        IdleRouters cluster = new IdleRouters(context, objects, 20);
+        runFor(Duration.ofMinutes(3), cluster);
+        cluster.cutOff.addAll(List.of("router3", "router4"));
+        runFor(INTERVAL, cluster);
+        assertThat(cluster.heartbeats())
+                .filteredOn(beat -> !beat.hasLeader())
+                .map(Heartbeats.Beat::writer)
+                .containsExactlyInAnyOrder("router3", "router4");
+
+        cluster.claimAnotherKey();
+        runFor(Duration.ofSeconds(50), cluster);
+        assertThat(cluster.usable()).isZero();
+    }
+
+    @Test
+    void anIdleTableReplacesALostBase() {
+        objects.list("recovery/table1/manifests/base").forEach(base -> objects.delete(base.key()));
+        // Ten of the 50 tables are examined in an hour.
+        rounds(6 * 120 + 12);
+
+        assertThat(windows()).hasSize(1);
+    }
+
+    @Test
+    void anIdleTableExpiresItsBaseOnTimeAndRenewsItOnRequest() {
+        put(1, 8);
+        rounds(1);
+        now = now.plus(Duration.ofDays(7).plusMinutes(1));
+        rounds(2);
+        now = now.plus(Duration.ofDays(7).plusMinutes(1));
+        rounds(2);
+        assertThat(objects.list("recovery/table1/manifests/base")).hasSize(3);
+        now = now.plus(Duration.ofHours(26));
+        rounds(2);
+        assertThat(objects.list("recovery/table1/manifests/base")).hasSize(2);
+
+        RecoveryJob.renewBase(jobs, context.tables().find(TABLE).orElseThrow());
+        rounds(1);
+        assertThat(objects.list("recovery/table1/manifests/base")).hasSize(3);
+    }
+
+    private void runFor(Duration time, IdleRouters routers) {
+        for (long second = 0; second < time.toSeconds(); second++) {
+            now = now.plusSeconds(1);
+            routers.tick(map);
+            if (now.getEpochSecond() % INTERVAL.toSeconds() == 0) {
+                runDueJobs();
+            }
+        }
+    }
+
     private void put(int number, int days) {
         Table.Builder table =
                 Table.newBuilder()
@@ -316,11 +421,17 @@ class IdleRecoveryTest {
     private void rounds(int count) {
         for (int i = 0; i < count; i++) {
             now = now.plus(INTERVAL);
-            while (!jobs.due().isEmpty()) {
-                Lease lease = jobs.acquire(jobs.due().getFirst()).orElseThrow();
+            runDueJobs();
+        }
+    }
+
+    private void runDueJobs() {
+        for (List<Job> due = jobs.due(); !due.isEmpty(); due = jobs.due()) {
+            for (Job job : due) {
+                Lease lease = jobs.get(job.kind(), job.id()).flatMap(jobs::acquire).orElseThrow();
                 lease.run(
                         lease.job().kind().equals(RecoveryJob.KIND)
-                                ? new RecoveryJob(context)
+                                ? new RecoveryJob(context, 0)
                                 : new IdleRecoveryJob(context));
                 assertThat(lease.job().error()).isEmpty();
                 runs++;

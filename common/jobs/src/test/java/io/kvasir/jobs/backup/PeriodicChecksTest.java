@@ -147,6 +147,7 @@ class PeriodicChecksTest {
         assertThat(seconds(ON_DEMAND_AGE)).isEqualTo(5);
 
         context.catalog("").delete(newest, context.nowMs());
+        BackupAges.announceChange(jobs);
         ages.refreshOnDemand();
         assertThat(seconds(ON_DEMAND_AGE)).isEqualTo(65);
 

@@ -63,6 +63,7 @@ class RevertedClusterTest {
     private static final long CLUSTER = 7;
 
     private Instant now = Instant.ofEpochSecond(1_000_000);
+    private long startedMs;
     private Level level = Level.OF_BUILD;
     private ClusterMap map = map(10, TABLE);
     private final RevertiblePartitions partitions =
@@ -169,6 +170,22 @@ class RevertedClusterTest {
         days(33);
         assertThat(archive.timeline().windows()).hasSize(1);
         assertThat(objects.list("recovery/" + TABLE + "/manifests/base")).hasSizeBetween(1, 3);
+    }
+
+    /// A restore has archived the lost write, so the job of idle tables has not advanced. It would
+    /// need six minutes of runs to examine the table.
+    @Test
+    void anIdleTableComparesItsArchiveAfterAStart() {
+        Snapshot snapshot = snapshot();
+        now = now.plusSeconds(1);
+        partitions.put(1, "lost");
+        archiver().extend(0);
+        revert(snapshot);
+        startedMs = context.nowMs();
+        now = now.plus(Duration.ofMinutes(70));
+        rounds(2);
+
+        assertThat(status().hasHistoryFromMs()).isTrue();
     }
 
     @Test
@@ -577,7 +594,7 @@ class RevertedClusterTest {
         Lease lease = jobs.acquire(job).orElseThrow();
         lease.run(
                 job.kind().equals(RecoveryJob.KIND)
-                        ? new RecoveryJob(context)
+                        ? new RecoveryJob(context, startedMs)
                         : new IdleRecoveryJob(context));
         assertThat(lease.job().error()).isEmpty();
     }

@@ -226,6 +226,15 @@ class ScheduledBackupsTest {
     }
 
     @Test
+    void aCompletedBackupIsAnnouncedToTheOtherRouters() {
+        cluster.backUp("Orders", "own");
+        assertThat(router.context.jobs().list("note", "")).isEmpty();
+        cluster.run(Duration.ofMinutes(1));
+
+        assertThat(router.context.jobs().list("note", "")).hasSize(1);
+    }
+
+    @Test
     void listsScheduledBackupsApart() {
         run("daily=3", 1);
         String own = cluster.backUp("Orders", "own");
