@@ -81,7 +81,7 @@ class SharedRestoreIT {
             String id = backups.await(backups.create("Photos").getFirst().getId()).getId();
 
             // No part can end before the other routers have polled for jobs.
-            network.delay(Duration.ofMillis(400));
+            network.delay(Duration.ofMillis(600));
             backups.restore(id, "Album");
             List<ServerProcess> routers = cluster.servers(ServerProcess.Role.ROUTER);
             await().atMost(TIMEOUT)
