@@ -105,9 +105,7 @@ final class PeerClient implements StateSource, AutoCloseable {
                                             .build());
             return new ApiResponse(shown.getStatus(), Bytes.ofOwned(shown.getJson().toByteArray()));
         } catch (StatusRuntimeException failed) {
-            return ApiResponse.failed(
-                    503,
-                    leader + " is the leader but did not respond: " + failed.getStatus().getCode());
+            return ApiResponse.failed(503, leader + " is the leader but did not respond");
         }
     }
 

@@ -92,7 +92,7 @@ public final class RetryRules {
 
     private static RequestFailure transportFailure(CallResult.Failed<?> failed, boolean write) {
         Status status = failed.status().getStatus();
-        String detail = describe(status);
+        String detail = describe(status, failed.sent());
         return switch (status.getCode()) {
             case UNIMPLEMENTED -> RequestFailure.of(ErrorCode.UNSUPPORTED, detail);
             case UNAUTHENTICATED -> RequestFailure.of(ErrorCode.UNAUTHENTICATED, detail);
@@ -119,7 +119,11 @@ public final class RetryRules {
         return status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
     }
 
-    private static String describe(Status status) {
+    /// Users read this text, so it leaves out gRPC's dump of a timed-out call's internal state.
+    private static String describe(Status status, boolean sent) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return sent ? "the request timed out" : "the request timed out before it could be sent";
+        }
         String text = status.getDescription();
         Throwable cause = status.getCause();
         return status.getCode()

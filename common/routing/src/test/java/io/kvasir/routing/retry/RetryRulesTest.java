@@ -67,6 +67,24 @@ class RetryRulesTest {
     }
 
     @Test
+    void describesTimeoutsInPlainWords() {
+        Status late =
+                Status.DEADLINE_EXCEEDED.withDescription(
+                        "CallOptions deadline exceeded after 1.99s. [closed=[], open=[[]]]");
+        assertThat(message(late, false, true)).isEqualTo("the request timed out");
+        assertThat(message(late, false, false))
+                .isEqualTo("the request timed out before it could be sent");
+        assertThat(message(late, true, true))
+                .isEqualTo("the request was sent but no response arrived: the request timed out");
+    }
+
+    private static String message(Status status, boolean write, boolean sent) {
+        return RetryRules.failureOf(
+                        new CallResult.Failed<>(status.asRuntimeException(), sent), write)
+                .message();
+    }
+
+    @Test
     void trailerDetailOverridesTheStatus() {
         var thrown = Errors.toStatus(RequestFailure.of(ErrorCode.THROTTLED, "slow down"));
         RequestFailure failure = RetryRules.failureOf(new CallResult.Failed<>(thrown, true), true);
