@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.events.RoutingEvents;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,6 +167,39 @@ class MapWatchTest {
                         .isEqualTo(ErrorCode.TABLE_NOT_FOUND);
             }
             assertThat(plane.describes()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void saysWhyAnExistingTableDoesNotServe() {
+        try (FakeControlPlane plane = new FakeControlPlane(cluster.update(3));
+                RoutingCore core = core(List.of(plane.address()))) {
+            await().atMost(WAIT).until(() -> core.map().isComplete());
+            Table created =
+                    new Table(
+                            new TableName("copy"),
+                            "t2",
+                            KeyspaceId.ofCounter(2),
+                            FakeCluster.TABLE.keySchema(),
+                            Table.State.CREATING,
+                            FakeCluster.TABLE.createdAt());
+            RestoreSummary source =
+                    new RestoreSummary("source", "t1", Optional.empty(), created.createdAt());
+            Table restored = created.withManaged(created.managed().withRestoreSummary(source));
+            Map.of(
+                            "created",
+                            created,
+                            "restored",
+                            restored,
+                            "deleted",
+                            restored.in(Table.State.DELETING))
+                    .forEach((verb, table) -> {
+                        plane.put(table);
+                        RequestFailure failure =
+                                failure(core.data().put(into(table.name()), within(5_000)));
+                        assertThat(failure.code()).isEqualTo(ErrorCode.TABLE_NOT_FOUND);
+                        assertThat(failure.message()).startsWith("table copy is being " + verb);
+                    });
         }
     }
 

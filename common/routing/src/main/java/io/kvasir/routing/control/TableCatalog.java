@@ -57,7 +57,7 @@ public final class TableCatalog {
         return describe(name, deadline)
                 .thenApply(table -> {
                     if (!serves(table)) {
-                        throw notFound(name);
+                        throw notServing(table);
                     }
                     return table;
                 });
@@ -160,6 +160,17 @@ public final class TableCatalog {
 
     private static boolean serves(Table table) {
         return table.state() == Table.State.ACTIVE || table.state() == Table.State.UPDATING;
+    }
+
+    /// The code is DynamoDB's for such a table, but "not found" would mislead a reader.
+    private static RequestFailedException notServing(Table table) {
+        String verb = table.managed().restoreSummary().isPresent() ? "restored" : "created";
+        String reason =
+                table.state() == Table.State.CREATING
+                        ? verb + "; it serves requests once it is active"
+                        : "deleted";
+        return new RequestFailedException(
+                ErrorCode.TABLE_NOT_FOUND, "table " + table.name() + " is being " + reason);
     }
 
     private static RequestFailedException notFound(TableName name) {
