@@ -165,7 +165,7 @@ public final class SqlCommand implements Callable<Integer> {
             StatementPage page = page(client, request, next, to);
             next = page.next();
             int count = page.items().size();
-            if (count == 0 && !SqlText.isSelect(text) && !output.isJson()) {
+            if (count == 0 && printsDone(text)) {
                 to.err().println("done");
             } else if (count > 0 || (next.isEmpty() && !printed)) {
                 output.page(
@@ -196,7 +196,7 @@ public final class SqlCommand implements Callable<Integer> {
         List<Statement> parsed = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
             boolean isLast = i == statements.size() - 1;
-            int marks = isLast ? left.size() : questionMarks(statements.get(i));
+            int marks = isLast ? left.size() : SqlText.placeholders(statements.get(i));
             List<String> own = left.subList(0, Math.min(marks, left.size()));
             parsed.add(
                     new Statement(
@@ -206,29 +206,17 @@ public final class SqlCommand implements Callable<Integer> {
         return parsed;
     }
 
-    private static int questionMarks(String statement) {
-        int marks = 0;
-        char quote = 0;
-        for (int i = 0; i < statement.length(); i++) {
-            char c = statement.charAt(i);
-            if (quote != 0) {
-                quote = c == quote ? 0 : quote;
-            } else if (c == '\'' || c == '"') {
-                quote = c;
-            } else if (c == '?') {
-                marks++;
-            }
-        }
-        return marks;
-    }
-
     private int single(KvasirClient client, Statement statement) {
         ExecuteStatement request = reading.apply(ExecuteStatement.of(statement).limit(limit));
         Optional<String> next = Optional.ofNullable(cursor);
         do {
             StatementPage page = page(client, request, next, screen);
             next = page.next();
-            output.page(screen, asPage(page), List.of());
+            if (page.items().isEmpty() && printsDone(statement.text())) {
+                screen.err().println("done");
+            } else {
+                output.page(screen, asPage(page), List.of());
+            }
             consumption.print(screen, page.info());
         } while (all && next.isPresent());
         Output.more(screen, next.map(Cursor::new));
@@ -244,10 +232,10 @@ public final class SqlCommand implements Callable<Integer> {
             return Cancellation.report(screen, output, canceled);
         }
         consumption.print(screen, done.info());
-        if (done.items().stream().anyMatch(Optional::isPresent)) {
-            done.items().forEach(this::print);
-        } else if (done.items().isEmpty()) {
+        if (done.items().isEmpty()) {
             screen.warn("the transaction committed, but its RETURNING values are unavailable");
+        } else if (!output.isJson() || done.items().stream().anyMatch(Optional::isPresent)) {
+            done.items().forEach(item -> print(parsed.getFirst(), item));
         }
         return 0;
     }
@@ -259,15 +247,24 @@ public final class SqlCommand implements Callable<Integer> {
             if (result.failure().isPresent()) {
                 failures.add("a statement", result.failure().get());
             } else {
-                print(result.item());
+                print(parsed.getFirst(), result.item());
             }
         }
         return failures.status();
     }
 
-    private void print(Optional<Item> item) {
+    /// Whether an empty result is reported as "done", because it does not mean that nothing
+    /// matched.
+    private boolean printsDone(String statement) {
+        return !output.isJson() && !SqlText.isSelect(statement);
+    }
+
+    /// @param first the first of several statements, which all read or all write
+    private void print(Statement first, Optional<Item> item) {
         if (item.isPresent()) {
             output.item(screen, item.get());
+        } else if (printsDone(first.text())) {
+            screen.err().println("done");
         } else {
             screen.out().println(output.isJson() ? "null" : "no item");
         }

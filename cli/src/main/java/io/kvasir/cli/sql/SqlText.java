@@ -37,9 +37,14 @@ public record SqlText(List<String> statements, String rest) {
         return new SqlText(List.copyOf(statements), text.substring(end));
     }
 
-    /// @param statement a statement without leading comments
     public static boolean isSelect(String statement) {
-        return statement.regionMatches(true, 0, "SELECT", 0, "SELECT".length());
+        List<MatchResult> tokens = tokens(statement);
+        return !tokens.isEmpty() && tokens.getFirst().group().equalsIgnoreCase("SELECT");
+    }
+
+    /// Counts the `?` outside quotes and comments.
+    public static int placeholders(String statement) {
+        return (int) tokens(statement).stream().filter(token -> token.group().equals("?")).count();
     }
 
     /// Returns the tokens other than complete comments.

@@ -558,6 +558,33 @@ class TransactionsIT {
         kvasir(2, "sql", "SELECT * FROM Trial", "SELECT * FROM Trial");
     }
 
+    @Test
+    void commandReportsAWriteAsDoneAndAMissingItemAsMissing() {
+        String insert = "INSERT INTO Trial VALUE {'id': 'done'}";
+        String update = "UPDATE Trial SET n = 1 WHERE id = 'done'";
+        for (String[] write :
+                List.of(
+                        new String[] {"sql", insert},
+                        new String[] {"sql", "--batch", update},
+                        new String[] {"sql", "--transaction", update})) {
+            assertThat(kvasir(0, write)).isEmpty();
+            assertThat(LAST_ERRORS.get()).isEqualTo("done\n");
+        }
+        String select = "/* a read */ SELECT * FROM Trial WHERE id = 'none'";
+        kvasir(0, "sql", select);
+        assertThat(LAST_ERRORS.get()).startsWith("0 items");
+        assertThat(kvasir(0, "sql", "--batch", select)).isEqualTo("no item\n");
+        assertThat(kvasir(0, "sql", "--transaction", select)).isEqualTo("no item\n");
+    }
+
+    @Test
+    void commandFindsNoPlaceholdersInComments() {
+        String first = "INSERT INTO Trial VALUE {'id': ?} -- why?";
+        String second = "/* it's */ INSERT INTO Trial VALUE {'id': ?}";
+        String last = "INSERT INTO Trial VALUE {'id': ?}";
+        kvasir(0, "sql", "--batch", "--param=k1", "--param=k2", "--param=k3", first, second, last);
+    }
+
     private static String kvasir(int status, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--endpoint", endpoint));
