@@ -76,6 +76,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
                 joinSlowRequests();
                 viewBulkJob();
                 changeTable();
+                new EditsAndQueries(browser, client).run();
                 viewServers();
                 viewLargeClusterInTrouble();
                 assertThat(browser.evaluate("'attacked' in window").asBoolean()).isFalse();
@@ -149,7 +150,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
         assertThat(stored("Orders")).contains(ITEM);
         client.put(PutItem.into("Orders", ITEM.with("status", AttributeValue.of("other"))));
         press("Change");
-        see("dialog", "Nothing was saved");
+        see("dialog", "This change was not saved");
         client.put(PutItem.into("Orders", ITEM));
         press("Save");
         press("Change");
@@ -195,7 +196,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
         press("Run");
         see("dialog", "It may change data", "4711");
         press("Run");
-        see("#result-status", "0 items");
+        see("#result-status", "The statement succeeded");
         enter("#statement", "SELECT * FROM Orders");
         press("Run");
         see("#items", "4711", HOSTILE);

@@ -1,12 +1,15 @@
 /* The dialogs that change and delete a table. Each resolves to whether it did. */
 import { change } from './api.js';
-import { dialog, field, h, input, quiet, row, select, toast } from './dom.js';
+import { dialog, field, fill, h, input, quiet, row, select, toast } from './dom.js';
 import { indexFields } from './tables.js';
+import { nameOf } from './values.js';
 
 const VIEWS = { STREAM_NEW_AND_OLD_IMAGES: 'New and old images', STREAM_NEW_IMAGE: 'New image', STREAM_OLD_IMAGE: 'Old image', STREAM_KEYS_ONLY: 'Keys only' };
 const RETENTION_HOURS = 24;
 const RETENTION_HOURS_MAX = 720;
 const number = (attributes) => input({ type: 'number', min: 1, ...attributes });
+
+const modeOf = (settings) => (settings?.provisioned ? 'provisioned' : 'onDemand');
 
 export const streamOf = (table) => table.streams.find((each) => each.state !== 'STREAM_DISABLED');
 
@@ -24,10 +27,12 @@ function typedName(name) {
   return Object.assign(field(['Type ', h('strong', {}, name), ' to confirm'], typed), { check });
 }
 
-/* Changes the capacity of a table, or of one of its global indexes. */
+/* Changes the capacity of a table, or of one of its global indexes. As in DynamoDB, the indexes have their table's mode. */
 export function changeCapacity(table, index) {
   const { provisioned, onDemand, throughput } = index ?? table.settings ?? {};
-  const mode = select({ onDemand: 'On demand', provisioned: 'Provisioned' }, provisioned ? 'provisioned' : 'onDemand', { name: 'mode', onchange: showUnits });
+  const mode = select({ onDemand: 'On demand', provisioned: 'Provisioned' }, modeOf(table.settings), { name: 'mode', disabled: Boolean(index), onchange: showUnits });
+  const following = () => table.indexes.filter((each) => !index && each.scope === 'GLOBAL' && !each.vector && each.state !== 'INDEX_DELETING' && modeOf(each) !== mode.value);
+  const note = quiet();
   const units = row();
   const isScaled = throughput?.readScaling?.unitsMax > 0 || throughput?.writeScaling?.unitsMax > 0;
   function showUnits() {
@@ -36,13 +41,16 @@ export function changeCapacity(table, index) {
     units.replaceChildren(...(mode.value === 'provisioned'
       ? [field('Read units/s', fixed('readUnits')), field('Write units/s', fixed('writeUnits'))]
       : [field('Maximum read units/s', limit('readUnitsMax')), field('Maximum write units/s', limit('writeUnitsMax'))]));
+    const names = following().map((each) => each.name).join(', ');
+    fill(note, names && `These indexes also become ${mode.value === 'provisioned' ? 'provisioned, each with the same units' : 'on demand, without a maximum'}: ${names}.`);
   }
   showUnits();
-  return dialog(`Capacity of ${(index ?? table).name}`, [field('Mode', mode), units,
+  return dialog(`Capacity of ${(index ?? table).name}`, [field(index ? 'Mode of the table' : 'Mode', mode), units, note,
     isScaled && quiet('Auto scaling is on, and sets the provisioned units. Change its bounds with ', h('code', {}, 'kvasir table autoscale'), '.')], {
     Save() {
       const capacity = { [mode.value]: Object.fromEntries([...units.querySelectorAll('input')].map((each) => [each.name, Number(each.value)])) };
-      return update(table, index ? { indexChanges: [{ update: { index: index.name, ...capacity } }] } : capacity);
+      const updates = (indexes, wanted) => ({ indexChanges: indexes.map((each) => ({ update: { index: each.name, ...wanted } })) });
+      return update(table, index ? updates([index], capacity) : { ...capacity, ...updates(following(), capacity.provisioned ? capacity : { onDemand: {} }) });
     },
   });
 }
@@ -62,12 +70,12 @@ export function changeTtl(table) {
   if (['EXPIRY_ENABLING', 'EXPIRY_ENABLED'].includes(table.expiryStatus)) {
     return dialog(`Turn off TTL for ${table.name}?`, h('p', {}, 'Items will no longer expire.'), { 'Turn off': () => update(table, { timeToLiveAttribute: '' }) });
   }
-  const attribute = input({ name: 'attribute', required: true });
+  const attribute = input({ name: 'attribute', required: true, pattern: '.*\\S.*' });
   const name = typedName(table.name);
   return dialog(`Turn on TTL for ${table.name}?`, [h('p', {}, 'An item is deleted once this attribute is a time in the past, in epoch seconds. That includes existing items.'), field('Attribute', attribute), name], {
     'Turn on'() {
       name.check();
-      return update(table, { timeToLiveAttribute: attribute.value });
+      return update(table, { timeToLiveAttribute: nameOf(attribute.value) });
     },
   });
 }

@@ -2,7 +2,7 @@
 import { activityPage } from './activity.js';
 import { get } from './api.js';
 import { backupsPage } from './backups.js';
-import { byId, dark, fill, h, link, nodeLink, tell, tone } from './dom.js';
+import { byId, dark, dismissDialogs, fill, h, link, nodeLink, tell, tone } from './dom.js';
 import { clock, millis, percent, words } from './format.js';
 import { itemsPage } from './items.js';
 import { nodePage } from './node.js';
@@ -121,7 +121,7 @@ function navigate() {
   const [title, build] = name && details.has(section) ? [name, details.get(section)] : PAGES.get(section) ?? ['Overview', overviewPage];
   page?.leave();
   page = new Page();
-  document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
+  dismissDialogs();
   document.querySelectorAll('aside a').forEach((each) => { each.ariaCurrent = each.hash === `#/${section}` ? 'page' : null; });
   document.title = `${title} · Kvasir`;
   tell('title', title);

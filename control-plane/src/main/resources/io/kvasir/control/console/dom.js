@@ -132,21 +132,53 @@ export function form(submit, ...children) {
   return element;
 }
 
-/* A modal dialog with a button for each action. It stays open if the action fails or returns false. Resolves to whether one succeeded. */
+const openDialogs = () => [...document.querySelectorAll('dialog[open]')];
+
+/*
+ * A modal dialog with a button for each action. It stays open if the action fails or returns false. Resolves to whether one succeeded.
+ * A dialog is not opened twice, as it would be by a double click on a button that first loads its content.
+ */
 export function dialog(title, content, actions = {}) {
+  if (openDialogs().some((each) => each.ariaLabel === title)) return Promise.resolve(false);
   const names = Object.keys(actions);
-  const element = h('dialog', { 'aria-label': title }, h('h2', {}, title), form(
-    async (name) => await actions[name]() !== false && element.close('done'),
-    content,
+  let hasSucceeded = false;
+  let running;
+  async function act(name) {
+    hasSucceeded = await actions[name]() !== false;
+    if (hasSucceeded) element.close();
+  }
+  const fields = form((name) => (running = act(name)), content,
     h('div', { class: 'actions' }, button(names.length ? 'Cancel' : 'Close', () => element.close()),
-      names.map((name) => h('button', { value: name, class: ['Delete', 'Turn off'].includes(name) ? 'danger' : 'primary' }, name)))));
+      names.map((name) => h('button', { value: name, class: ['Delete', 'Discard', 'Turn off'].includes(name) ? 'danger' : 'primary' }, name))));
+  const element = h('dialog', { 'aria-label': title, oncancel }, h('h2', {}, title), fields);
+  const entries = () => JSON.stringify([...fields.querySelectorAll('input:not([name=confirmation]), select, textarea')].map((each) => each.value));
+  const initial = entries();
+  async function oncancel(event) {
+    event.preventDefault();
+    const isSent = fields.ariaBusy && element === openDialogs().at(-1);
+    if (isSent || entries() === initial || await confirmed('Discard your edits?', quiet(title), 'Discard')) element.close();
+  }
   document.body.append(element);
   element.showModal();
-  return new Promise((resolve) => element.addEventListener('close', () => {
+  return new Promise((resolve) => element.addEventListener('close', async () => {
     element.remove();
-    resolve(element.returnValue === 'done');
+    // Closing does not stop a request that has been sent.
+    await Promise.allSettled([running]);
+    resolve(hasSucceeded);
   }));
 }
+
+/* Closes a dialog, but asks first if that would lose edits. */
+const dismiss = (element) => element.dispatchEvent(new Event('cancel', { cancelable: true }));
+export const dismissDialogs = () => openDialogs().forEach(dismiss);
+
+// Browsers let a dialog reject only the first of several Escapes in a row, so the key is handled here.
+addEventListener('keydown', (event) => {
+  const top = event.key === 'Escape' && !event.isComposing && openDialogs().at(-1);
+  if (!top) return;
+  event.preventDefault();
+  dismiss(top);
+});
 
 export const confirmed = (question, details, verb) => dialog(question, details, { [verb]: () => true });
 

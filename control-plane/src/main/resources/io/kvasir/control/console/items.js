@@ -3,20 +3,25 @@ import { call, get } from './api.js';
 import { button, card, choice, field, fill, form, h, input, quiet, row, select } from './dom.js';
 import { createItem, editItem } from './editor.js';
 import { PAGE_ITEMS, results } from './results.js';
-import { KEY_TYPES, Placeholders, fromText, keysOf, visible } from './values.js';
+import { KEY_TYPES, Placeholders, fromText, keysOf, pathsOf, visible } from './values.js';
 
 const SORT_OPERATORS = { '=': '=', '<': '<', '<=': '≤', '>': '>', '>=': '≥', between: 'between', begins_with: 'begins with' };
 const FILTER_OPERATORS = { ...SORT_OPERATORS, '<>': '≠', contains: 'contains', attribute_exists: 'exists', attribute_not_exists: 'does not exist' };
+const NEGATIONS = ['<>', 'attribute_not_exists'];
 const FILTERED_ITEMS = 250;
 
 export function itemsPage(page, name) {
   if (page.dataDenial) return h('p', { class: 'notice' }, page.dataDenial);
   const content = h('div', { class: 'stack' }, quiet('Loading…'));
-  let table;
-  page.poll(2000, async () => table ?? (await get('table', { name })).table, (found) => {
-    if (table) return;
-    table = found;
-    fill(content, explorer(table));
+  let ready;
+  page.poll(2000, async () => ready ?? get('table', { name }), (found) => {
+    if (ready) return;
+    if (found.table.state === 'CREATING') {
+      fill(content, h('p', { class: 'notice warn' }, `${name} is being ${found.restored ? 'restored' : 'created'}. Its items appear here when that has finished.`));
+      return;
+    }
+    ready = found;
+    fill(content, explorer(found.table));
     content.querySelector('form').requestSubmit();
   }, (message) => fill(content, h('p', { class: 'notice bad' }, message)));
   return content;
@@ -24,8 +29,7 @@ export function itemsPage(page, name) {
 
 function explorer(table) {
   let method = 'Scan';
-  const afterChange = (isChanged) => isChanged && found.reload();
-  const found = results(keysOf(table).map((key) => key.name), (item) => editItem(table, item).then(afterChange));
+  const found = results(keysOf(table).map((key) => key.name), (item) => editItem(table, item, found.reload));
   const source = select({ '': 'Table', ...Object.fromEntries(table.indexes.filter((index) => !index.vector).map((index) => [index.name, `Index ${index.name}`])) }, '', { name: 'source', onchange: () => showKeys(method) });
   const direction = select({ '': 'Ascending', backward: 'Descending' });
   const order = Object.assign(field('Order', direction), { hidden: true });
@@ -38,9 +42,15 @@ function explorer(table) {
     const { partitionKey, sortKey } = table.indexes.find((index) => index.name === source.value) ?? { partitionKey: keysOf(table).slice(0, 1), sortKey: keysOf(table).slice(1) };
     keys.replaceChildren(...(method === 'Scan' ? [] : [...partitionKey.map((key) => condition({ '=': '=' }, key, true)), ...sortKey.map((key) => condition(SORT_OPERATORS, key))]));
   }
+  /* A key has no nested values, and a global index rejects a filter on an attribute that it does not project. */
+  function mayFilter([name, ...steps]) {
+    const index = table.indexes.find((each) => each.name === source.value);
+    if ([...keysOf(table), ...index?.partitionKey ?? [], ...index?.sortKey ?? []].some((key) => key.name === name)) return steps.length === 0;
+    return index?.scope !== 'GLOBAL' || index.projection.all || index.projection.include?.names.includes(name);
+  }
   function run() {
     const placeholders = new Placeholders();
-    const expression = (rows) => [...rows.children].flatMap((each) => each.read(placeholders)).join(' AND ');
+    const expression = (rows) => [...rows.children].flatMap((each) => each.read(placeholders, mayFilter)).join(' AND ');
     const filterExpression = expression(filters);
     const query = method === 'Query' && { keyConditionExpression: expression(keys), backward: direction.value !== '' };
     const request = { table: table.name, index: source.value, filterExpression, limit: filterExpression ? FILTERED_ITEMS : PAGE_ITEMS, options: { consistency: 'STRONG' }, ...query, ...placeholders };
@@ -50,14 +60,14 @@ function explorer(table) {
     });
   }
   const addFilter = button('Add filter', () => filters.appendChild(condition(FILTER_OPERATORS)).querySelector('input').focus());
-  return [card('Find items', button('Create item', () => createItem(table).then(afterChange)), form(run,
+  return [card('Find items', button('Create item', () => createItem(table, found.reload)), form(run,
     row(choice('Method', { Scan: 'Scan', Query: 'Query' }, method, showKeys), field('Source', source), order), keys, filters,
     row(h('button', { class: 'primary' }, 'Run'), addFilter))), found];
 }
 
 /* The fields of a condition on a key attribute, or without `key` on any attribute. */
 function condition(operators, key, required = false) {
-  const name = input({ name: 'attribute', required: true, disabled: Boolean(key), value: key && visible(key.name) });
+  const name = input({ name: 'attribute', required: true, disabled: Boolean(key), value: key && visible(key.name), placeholder: 'name, map.key or list[0]' });
   const operator = select(operators, '=', { name: 'operator', disabled: required, onchange: showOperands });
   const type = select({ ...KEY_TYPES, BOOL: 'Boolean' }, key?.type, { name: 'type', disabled: Boolean(key) });
   const operands = [field('Value', input({ name: 'value', required, placeholder: key && !required && 'any' })), field('And', input({}))];
@@ -67,14 +77,19 @@ function condition(operators, key, required = false) {
     operands[0].hidden = operator.value.startsWith('attribute');
     operands[1].hidden = operator.value !== 'between';
   }
-  function read(placeholders) {
-    const attribute = key?.name ?? name.value;
+  function read(placeholders, mayFilter) {
     const texts = operands.filter((each) => !each.hidden).map((each) => each.control.value);
     if (key && texts.every((text) => text === '')) return [];
-    const terms = [placeholders.name(attribute), ...texts.map((text) => placeholders.value(fromText(attribute, type.value, text)))];
-    if (operator.value === 'between') return `${terms[0]} BETWEEN ${terms[1]} AND ${terms[2]}`;
-    return /\w/.test(operator.value) ? `${operator.value}(${terms.join(', ')})` : terms.join(` ${operator.value} `);
+    const values = texts.map((text) => placeholders.value(fromText(key?.name ?? name.value.trim(), type.value, text)));
+    const paths = key ? [[key.name]] : pathsOf(name.value);
+    const tests = (paths.some(mayFilter) ? paths.filter(mayFilter) : paths).map((path) => comparison(operator.value, [placeholders.path(path), ...values]));
+    return tests.length === 1 ? tests : `(${tests.join(NEGATIONS.includes(operator.value) ? ' AND ' : ' OR ')})`;
   }
   showOperands();
   return Object.assign(element, { read });
+}
+
+function comparison(operator, terms) {
+  if (operator === 'between') return `${terms[0]} BETWEEN ${terms[1]} AND ${terms[2]}`;
+  return /\w/.test(operator) ? `${operator}(${terms.join(', ')})` : terms.join(` ${operator} `);
 }

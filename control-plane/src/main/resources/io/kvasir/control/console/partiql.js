@@ -4,6 +4,7 @@ import { button, card, confirmed, fill, form, h, quiet, row, toast } from './dom
 import { PAGE_ITEMS, results } from './results.js';
 
 const HISTORY_MAX = 10;
+const LEADING_COMMENTS = /^(?:\s|--[^\n]*|\/\*.*?\*\/)*/s;
 
 /* Statements can hold users' data, so they are kept only in memory. */
 let history = [];
@@ -20,14 +21,14 @@ export function partiqlPage(page) {
   const showHistory = () => fill(recent, history.map((text) => h('li', {}, button(h('code', {}, text), () => Object.assign(editor, { value: text }).focus(), { class: 'link' }))));
 
   async function run() {
-    const text = editor.value.trim();
-    const isRead = /^select\b/i.test(text);
+    const text = editor.value.trimEnd();
+    const isRead = /^select\b/i.test(text.replace(LEADING_COMMENTS, ''));
     if (!isRead && !await confirmed('Run this statement? It may change data.', h('pre', {}, text), 'Run')) return;
     await found.start(async (nextToken) => {
       const part = await (isRead ? call : change)('ExecuteStatement', { statement: { text }, ...(isRead && { limit: PAGE_ITEMS }), nextToken, options: { consistency: 'STRONG' } });
-      return { items: part.items, next: part.nextToken };
+      return { items: part.items, next: part.nextToken, outcome: isRead ? undefined : 'The statement succeeded' };
     });
-    if (!isRead) toast('The statement succeeded.');
+    if (!isRead && !found.isConnected) toast('The statement succeeded.');
     history = [...new Set([text, ...history])].slice(0, HISTORY_MAX);
     showHistory();
   }

@@ -10,7 +10,7 @@ const CELL_CHARS_MAX = 200;
 /* A filter can leave responses empty. This bounds what one click reads. */
 const REQUESTS_MAX = 20;
 
-/* A card with `start(read)` and `reload()`. `read(cursor)` resolves to {items, next, scanned}. */
+/* A card with `start(read)` and `reload()`. `read(cursor)` resolves to {items, next, scanned}, and for a write to {items, outcome}. */
 export function results(keyNames = [], open = viewItem) {
   const status = h('p', { id: 'result-status', class: 'quiet', role: 'status' });
   const content = h('div', {});
@@ -30,16 +30,17 @@ export function results(keyNames = [], open = viewItem) {
       page.items.push(...part.items.map((item) => item.attributes));
       page.scanned += part.scanned ?? 0;
       page.next = part.next;
+      page.outcome = part.outcome;
     }
     if (latest !== page) return;
     shown = page;
     element.hidden = false;
     previous.hidden = cursors.length === 0;
     next.hidden = !page.next;
-    fill(status, cursors.length > 0 && `Page ${cursors.length + 1}: `, plural(page.items.length, 'item'),
+    fill(status, cursors.length > 0 && `Page ${cursors.length + 1}: `, page.outcome ?? plural(page.items.length, 'item'),
       page.scanned > page.items.length && ` of ${count(page.scanned)} read`, ` in ${millis(performance.now() - startedAt)}`);
     const hadFocus = element.contains(document.activeElement);
-    content.replaceChildren(itemGrid(page, keyNames, open));
+    content.replaceChildren(page.outcome && page.items.length === 0 ? h('div', {}) : itemGrid(page, keyNames, open));
     if (hadFocus && (document.activeElement === document.body || document.activeElement.hidden)) content.firstChild.focus();
   }
   function start(read) {

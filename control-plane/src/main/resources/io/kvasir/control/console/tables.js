@@ -3,7 +3,7 @@ import { change, get } from './api.js';
 import { button, card, dialog, field, figure, grid, h, input, link, pill, row, search, select, toast } from './dom.js';
 import { bytes, count, rate, span } from './format.js';
 import { isShown, isSystem, showsSystemTables, systemSwitch, tableOf } from './system.js';
-import { KEY_TYPES } from './values.js';
+import { KEY_TYPES, nameOf } from './values.js';
 
 const ROWS_MAX = 100;
 const TYPING_MS = 200;
@@ -50,7 +50,7 @@ export function tableName(value) {
 function keyFields(label, required) {
   const name = input({ required, placeholder: !required && 'optional' });
   const type = select(KEY_TYPES);
-  return Object.assign(row(field(label, name), field('Type', type)), { read: () => (name.value.trim() ? [{ name: name.value.trim(), type: type.value }] : []) });
+  return Object.assign(row(field(label, name), field('Type', type)), { read: () => (name.value.trim() ? [{ name: nameOf(name.value), type: type.value }] : []) });
 }
 
 export function indexFields(isRemovable = false) {
