@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The problems that the routers' views of their archives show. They are warnings, unless `kvasir
-/// backup setup` was used. Routers before 0.6.0 report no views, and are left out. Pure.
+/// backup setup` was used. Pure.
 final class ArchiveChecks {
     private static final int VARIANTS_NAMED_MAX = 4;
 

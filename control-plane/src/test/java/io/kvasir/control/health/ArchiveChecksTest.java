@@ -31,7 +31,7 @@ class ArchiveChecksTest {
     }
 
     @Test
-    void ignoresReleasedRoutersAndIdentitiesThatAreNotKnownYet() {
+    void ignoresRoutersWithoutViewsAndIdentitiesThatAreNotKnownYet() {
         assertThat(
                         problems(
                                 viewing("a", "k", true),

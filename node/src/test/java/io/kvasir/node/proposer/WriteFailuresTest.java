@@ -7,7 +7,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import org.junit.jupiter.api.Test;
 
 class WriteFailuresTest {
-    /// Routers before 0.6.0 know only the message.
+    /// A token's record stores only the message.
     @Test
     void tooLargeAnEntryHasItsCauseAndTheReleasedMessage() {
         var failed = (WriteOutcome.Failed) WriteFailures.tooLargeForAnEntry(1024);

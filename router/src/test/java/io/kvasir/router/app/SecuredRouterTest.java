@@ -372,7 +372,6 @@ class SecuredRouterTest {
     void callerWithoutCredentialsIsAnonymous() {
         assertThat(call(shared.plain, "DescribeCluster", "")).startsWith("OK");
         assertThat(call(shared.plain, "GetItem", GET))
-                // Commands before 0.6.0 look for the user in the message.
                 .contains("PERMISSION_DENIED", ":user/anonymous ")
                 .endsWith(" cause " + FailureCause.NO_CREDENTIALS.number());
     }

@@ -48,7 +48,7 @@ class UpdateOfNoItemTest {
         assertThat(made(BoundUpdate.NONE)).isTrue();
     }
 
-    /// A token's record stores only the message, which is also all that routers before 0.6.0 read.
+    /// A token's record stores only the message.
     @Test
     void wrongOperandHasItsCauseAlsoWhenItsTokenRepeatsIt() {
         Substitutions values = Substitutions.of(null, Map.of(":s", AttributeValue.of("x")));

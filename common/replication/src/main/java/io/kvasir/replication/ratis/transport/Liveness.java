@@ -28,8 +28,7 @@ public final class Liveness {
     /// Pings the server, unless nothing has responded since the last ping. Never blocks.
     public void ping(long nowNanos) {
         if (pingedNanos.compareAndSet(null, nowNanos)) {
-            // An error counts as a response too. Either it comes from an older server that lacks
-            // the method, or the connection has ended anyway.
+            // An error counts as a response too, because the connection has then ended anyway.
             ClientCalls.futureUnaryCall(
                             channel.newCall(CoalescedHeartbeats.METHOD, CallOptions.DEFAULT),
                             List.of())

@@ -28,7 +28,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     private static final int GROUP_RECORDS_MAX = 512;
 
     /// @param outcomes one for each record
-    /// @param hasClients whether a node reported clients; releases up to 0.5.0 never do
+    /// @param hasClients whether a node reported clients
     public record Result(List<LoadOutcome> outcomes, boolean hasClients) {}
 
     record Load(int index, Bytes key, ItemRecord record) implements KeyedRun.Pending {
