@@ -1,0 +1,66 @@
+package io.kvasir.router.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.FailureCause;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.Errors;
+import io.kvasir.proto.internal.v1.PeerForwardRequest;
+import io.kvasir.proto.internal.v1.PeerForwardResponse;
+import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class GrpcPeerTest {
+    /// A router that cannot reach a third region.
+    private static final class CutOff extends RegionLinkGrpc.RegionLinkImplBase {
+        @Override
+        public void forward(PeerForwardRequest request, StreamObserver<PeerForwardResponse> reply) {
+            reply.onError(
+                    Errors.toStatus(
+                            RequestFailure.of(ErrorCode.UNAVAILABLE, "no route")
+                                    .withCause(FailureCause.UNREACHABLE)));
+        }
+    }
+
+    @Test
+    void onlyACallWithoutAConnectionHasReachedNobody() throws Exception {
+        Server router =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                                InsecureServerCredentials.create())
+                        .addService(new CutOff())
+                        .build()
+                        .start();
+        String address = "127.0.0.1:" + router.getPort();
+        try {
+            assertThat(failure(address))
+                    .hasMessageContaining("no route")
+                    .matches(each -> !GrpcPeer.reachedNobody(each));
+        } finally {
+            router.shutdownNow().awaitTermination();
+        }
+
+        assertThat(failure(address)).matches(GrpcPeer::reachedNobody);
+    }
+
+    private static RequestFailedException failure(String router) {
+        var region =
+                new RegionsFile.Entry("eu", List.of(router), Optional.empty(), Optional.empty());
+        try (GrpcPeer peer = new GrpcPeer(region)) {
+            return assertThrows(
+                    RequestFailedException.class,
+                    () -> peer.forward(PeerForwardRequest.getDefaultInstance()));
+        }
+    }
+}
