@@ -5,9 +5,11 @@ import io.kvasir.control.app.ControlPlane;
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.machine.MachinePages.Part;
 import io.kvasir.machine.MachineSettings.Port;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.node.app.Ballast;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
+import io.kvasir.node.app.StoredMembership;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.internal.v1.Machine;
 import io.kvasir.proto.tls.Role;
@@ -32,6 +34,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -72,6 +75,10 @@ public final class RunningMachine implements AutoCloseable {
     public static RunningMachine start(
             MachineDirectory directory, Map<String, String> flags, Optional<JoinToken> token)
             throws IOException, InterruptedException {
+        boolean hasRun = directory.isMember() && Files.exists(directory.node());
+        if (hasRun) {
+            requireNoEarlierServers(directory);
+        }
         Closing parts = new Closing();
         try {
             parts.add(directory.open());
@@ -83,12 +90,32 @@ public final class RunningMachine implements AutoCloseable {
             MachineSettings settings = MachineSettings.resolve(directory, flags, token);
             new FirstStart(directory, settings, InstantSource.system()).run(token);
             RunningMachine machine = new RunningMachine(directory, settings, parts);
+            machine.agent.catchUp();
+            if (!hasRun) {
+                // The cluster responds only to its members.
+                requireNoEarlierServers(directory);
+            }
             machine.startAgent();
             machine.startServers();
             return machine;
         } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();
             throw e;
+        }
+    }
+
+    private static void requireNoEarlierServers(MachineDirectory directory) throws IOException {
+        StoredMembership stored = StoredMembership.ofNode(directory.node());
+        if (stored.level().has(Level.MINIMUM) || directory.has(MachineDirectory.SEED)) {
+            return;
+        }
+        Members members = new Members(directory.members());
+        try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
+            MemberTls tls = new MemberTls(material);
+            tls.admit(members.keys());
+            tls.setAddresses(members.list());
+            new EarlierServers(stored, members.controlPlaneAddresses())
+                    .requireNone(tls.credentials());
         }
     }
 
@@ -121,8 +148,7 @@ public final class RunningMachine implements AutoCloseable {
         agent = parts.add(new Agent(directory, settings, tls, ports.connections("agent")));
     }
 
-    private void startAgent() throws IOException, InterruptedException {
-        agent.catchUp();
+    private void startAgent() throws IOException {
         parts.add(this::stopControlPlane);
         followAppointment(agent.self().orElseThrow());
         Thread loop = Thread.ofPlatform().name("machine-agent").daemon().start(this::run);

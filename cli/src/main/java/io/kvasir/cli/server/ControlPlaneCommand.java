@@ -7,10 +7,13 @@ import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.control.app.ControlPlaneConfig;
 import io.kvasir.launcher.Server;
+import io.kvasir.machine.EarlierServers;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,15 @@ import picocli.CommandLine.Parameters;
 public final class ControlPlaneCommand extends ServerCommand<ControlPlaneConfig> {
     public ControlPlaneCommand(Screen screen) {
         super(screen, Server.CONTROL_PLANE);
+    }
+
+    @Override
+    void requireNoEarlierServers(ControlPlaneConfig config) throws IOException {
+        List<String> peers = config.peers().stream().map(peer -> peer.grpcAddress()).toList();
+        requireNone(
+                new EarlierServers(EarlierServers.ofControlPlane(config.data()), peers),
+                config.tls(),
+                Role.MEMBER);
     }
 
     @Override

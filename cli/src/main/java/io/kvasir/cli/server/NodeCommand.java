@@ -10,11 +10,15 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.launcher.Server;
+import io.kvasir.machine.EarlierServers;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.node.app.NodeConfig;
+import io.kvasir.node.app.StoredMembership;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.runtime.settings.Settings;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,6 +47,14 @@ public final class NodeCommand extends ServerCommand<NodeConfig> {
 
     public NodeCommand(Screen screen) {
         super(screen, Server.NODE);
+    }
+
+    @Override
+    void requireNoEarlierServers(NodeConfig config) throws IOException {
+        requireNone(
+                new EarlierServers(StoredMembership.ofNode(config.data()), config.controlPlanes()),
+                config.tls(),
+                Role.MEMBER);
     }
 
     @Override

@@ -2,7 +2,11 @@ package io.kvasir.cli.server;
 
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.launcher.Server;
+import io.kvasir.machine.EarlierServers;
+import io.kvasir.node.app.StoredMembership;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.router.app.RouterConfig;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 
 /// The `router` command, which runs one router.
@@ -13,5 +17,13 @@ import picocli.CommandLine.Command;
 public final class RouterCommand extends ServerCommand<RouterConfig> {
     public RouterCommand(Screen screen) {
         super(screen, Server.ROUTER);
+    }
+
+    @Override
+    void requireNoEarlierServers(RouterConfig config) throws IOException {
+        requireNone(
+                new EarlierServers(StoredMembership.NONE, config.controlPlanes()),
+                config.security().tls(),
+                Role.ROUTER);
     }
 }

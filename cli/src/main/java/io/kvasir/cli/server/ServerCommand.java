@@ -3,12 +3,18 @@ package io.kvasir.cli.server;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.launcher.Server;
+import io.kvasir.machine.EarlierServers;
 import io.kvasir.machine.MembershipRecord;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.tls.ServerTls;
+import io.kvasir.runtime.tls.TlsConfig;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +91,7 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
                 new DataMounts(state.get(), data.get()).check();
             }
             LibraryLogs.join();
+            requireNoEarlierServers(config);
             if (warmUp.isPositive()) {
                 WarmUp.run(warmUp, Path.of(System.getProperty("java.io.tmpdir")));
             }
@@ -95,6 +102,19 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
                     () -> screen.out().println(server.name() + " has stopped"));
         }
         return 0;
+    }
+
+    /// @throws IOException if an earlier release runs the cluster, at too low a level for this one
+    abstract void requireNoEarlierServers(C config) throws IOException;
+
+    static void requireNone(EarlierServers earlier, TlsConfig tls, Role role) throws IOException {
+        if (!earlier.arePossible()) {
+            return;
+        }
+        // The server itself warns of an insecure port; this check opens none.
+        try (ServerTls own = ServerTls.start(tls, role, "127.0.0.1", new SimpleMeterRegistry())) {
+            earlier.requireNone(own.credentials());
+        }
     }
 
     /// Empty for a server that stores nothing of its own.

@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import io.grpc.BindableService;
+import io.grpc.stub.StreamObserver;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.archive.store.ArchiveLocation;
+import io.kvasir.cli.Kvasir;
+import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.GetItem;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
@@ -19,21 +23,32 @@ import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.RunningCluster;
 import io.kvasir.launcher.Server;
 import io.kvasir.launcher.ServerProcess;
+import io.kvasir.machine.EarlierServers;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.node.app.NodeConfig;
 import io.kvasir.node.app.StorageNode;
+import io.kvasir.node.app.StoredMembership;
+import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.DescribeClusterRequest;
+import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.runtime.file.DirectoryLock;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.port.LoopbackPorts;
+import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.settings.Settings;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -45,10 +60,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +99,8 @@ class ReleasedDataIT {
     @TempDir private Path directory;
 
     private volatile Duration clockOffset = Duration.ZERO;
+
+    private String endpoint;
 
     private interface Check {
         void run(KvasirClient client, DynamoDbCalls dynamoDb) throws Exception;
@@ -172,13 +192,123 @@ class ReleasedDataIT {
                 });
     }
 
+    /// All servers were stopped for the upgrade, and one has not come back.
+    @Test
+    void lostNodeBlocksRequestsUntilItIsRemovedAndTheHoldStopsAtTheMinimum() throws Exception {
+        open(
+                "0.5.0",
+                cluster -> {
+                    ServerProcess lost = cluster.servers(ServerProcess.Role.NODE).getLast();
+                    lost.change("id", "spare");
+                    lost.change("data", directory.resolve("spare"));
+                    lost.change("raft-port", "0");
+                    cluster.servers(ServerProcess.Role.CONTROL_PLANE)
+                            .getFirst()
+                            .change("hold-level", "true");
+                },
+                (client, _) -> {
+                    eventually(() ->
+                            assertThat(problems(client))
+                                    .contains(
+                                            "level-too-low",
+                                            "from level 10 to 11: node node-3 is silent\""));
+                    try (KvasirClient impatient =
+                            KvasirClient.builder()
+                                    .endpoints(List.of(endpoint))
+                                    .timeout(Duration.ofSeconds(2))
+                                    .build()) {
+                        Item key =
+                                Item.of("p", AttributeValue.of("a"))
+                                        .with("s", AttributeValue.of("c"));
+                        eventually(() ->
+                                assertThatThrownBy(() -> impatient.get(GetItem.from("Text", key)))
+                                        .hasMessageContaining("the cluster is at level 10"));
+                        eventually(() ->
+                                assertThatThrownBy(() -> impatient.put(PutItem.into("Text", key)))
+                                        .hasMessageContaining("the cluster is at level 10"));
+                    }
+
+                    client.admin().drain("node-3");
+                    await().atMost(READY_TIMEOUT)
+                            .ignoreExceptionsInstanceOf(KvasirException.class)
+                            .until(() -> client.admin().remove("node-3") != null);
+
+                    assertItemsAreUnchanged(client);
+                    assertThat(client.admin().describe().getLevel())
+                            .isEqualTo(Level.MINIMUM.value());
+                    assertThat(client.admin().finalizeUpgrade().getLevel())
+                            .isEqualTo(Level.OF_BUILD.value());
+                });
+    }
+
+    /// The first step of a rolling upgrade that skips a release.
+    @Test
+    @Timeout(120)
+    void serversExitBesideAnEarlierLeaderAndChangeNoFile() throws Exception {
+        unpack("0.5.0");
+        LocalCluster cluster = movedHere();
+        ServerProcess control = cluster.servers(ServerProcess.Role.CONTROL_PLANE).getFirst();
+        DescribeClusterResponse.Builder described =
+                DescribeClusterResponse.newBuilder().setLevel(10).setBuildLevel(10);
+        described.addPartitionsBuilder();
+        BindableService leader =
+                new ClusterGrpc.ClusterImplBase() {
+                    @Override
+                    public void describeCluster(
+                            DescribeClusterRequest request,
+                            StreamObserver<DescribeClusterResponse> reply) {
+                        reply.onNext(described.build());
+                        reply.onCompleted();
+                    }
+                };
+        Map<Path, FileTime> before = modified();
+        int port = Integer.parseInt(control.setting("grpc-port"));
+        try (var _ = RpcServer.start("127.0.0.1", port, List.of(leader), List.of())) {
+            for (ServerProcess server : cluster.servers()) {
+                ByteArrayOutputStream said = new ByteArrayOutputStream();
+                PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+                int status =
+                        Kvasir.run(
+                                Screen.plain(out, out),
+                                server.role().command(),
+                                "--config",
+                                server.settings().toString());
+                assertThat(status).isNotZero();
+                assertThat(said.toString(StandardCharsets.UTF_8))
+                        .contains("the cluster is at level 10", "stop all servers");
+            }
+        }
+        assertThat(modified()).isEqualTo(before);
+        assertThat(EarlierServers.ofControlPlane(control.data()).nodes()).hasSize(3);
+        StoredMembership node =
+                StoredMembership.ofNode(cluster.servers(ServerProcess.Role.NODE).getFirst().data());
+        assertThat(node.level()).isEqualTo(new Level(10));
+        assertThat(node.nodes()).hasSize(3);
+    }
+
+    private Map<Path, FileTime> modified() throws IOException {
+        Map<Path, FileTime> times = new HashMap<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                times.put(file, Files.getLastModifiedTime(file));
+            }
+        }
+        return times;
+    }
+
     private static String problems(KvasirClient client) {
         return client.admin().health().toString();
     }
 
     private void open(String version, Check check) throws Exception {
+        open(version, _ -> {}, check);
+    }
+
+    private void open(String version, Consumer<LocalCluster> change, Check check) throws Exception {
         unpack(version);
         LocalCluster cluster = movedHere();
+        change.accept(cluster);
+        endpoint = cluster.endpoints().getFirst();
         setClocks(AFTER_RELEASE);
         cluster.servers(ServerProcess.Role.CONTROL_PLANE).forEach(this::assertRejectsAnotherId);
         StorageNode.Hooks hooks =

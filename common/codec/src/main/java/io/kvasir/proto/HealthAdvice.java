@@ -77,6 +77,9 @@ public final class HealthAdvice {
                     Map.entry(
                             "node-unreachable",
                             "see the cause in the log of the router's machine, and check the network and the firewall of the other machine's storage-port"),
+                    Map.entry(
+                            "level-too-low",
+                            "install this release on those machines, and start them; if one is lost for good, run `kvasir machine remove ID`"),
                     Map.entry("certificate-expiring", RENEWAL),
                     Map.entry("certificate-expired", RENEWAL),
                     Map.entry(

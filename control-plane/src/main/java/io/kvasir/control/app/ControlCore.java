@@ -79,13 +79,8 @@ public final class ControlCore {
     }
 
     /// The services for tables, the cluster and heartbeats.
-    ///
-    /// @param outdatedRouters lists the attached routers that predate vector indexes
     public List<BindableService> services(
-            Supplier<Enforcement> enforcement,
-            TlsReports tls,
-            LastHeartbeats heartbeats,
-            Supplier<List<String>> outdatedRouters) {
+            Supplier<Enforcement> enforcement, TlsReports tls, LastHeartbeats heartbeats) {
         LiveCluster cluster = server.cluster;
         LeaderGate gate = server.gate;
         CapacityShares shares = new CapacityShares(enforcement);
@@ -100,7 +95,6 @@ public final class ControlCore {
                         new StrongRegions(cluster),
                         table -> shares.scaled(table, cluster.nowNanos()),
                         (table, index) -> hotKeys.list(table, index, cluster.nowNanos()),
-                        outdatedRouters,
                         server.clock);
         OperatorCalls operators =
                 new OperatorCalls(cluster, gate, commands, reconciler, server.clock);

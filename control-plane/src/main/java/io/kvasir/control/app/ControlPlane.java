@@ -478,8 +478,7 @@ public final class ControlPlane implements AutoCloseable {
                         core.services(
                                 () -> parts.live().enforceCapacity(),
                                 parts.tlsReports(),
-                                parts.servers().heartbeats(),
-                                () -> parts.routers().below(Level.VECTOR_INDEXES)));
+                                parts.servers().heartbeats()));
         services.add(
                 new MaintenanceService(
                         parts.cluster(),

@@ -154,8 +154,8 @@ record Roster(
         long cluster = self.getCluster();
         if (cluster != 0 && cluster != state.id().map(ClusterId::value).orElse(0L)) {
             return Optional.of("stop it; it belongs to cluster " + new ClusterId(cluster));
-        } else if (!Level.ofWire(self.getLevel()).has(state.level())) {
-            return Optional.of("upgrade it; the cluster is at level " + state.level());
+        } else if (!Level.ofWire(self.getLevel()).has(state.buildLevelMin())) {
+            return Optional.of("upgrade it; the cluster needs level " + state.buildLevelMin());
         } else if (cluster != 0 && !rivals().isEmpty()) {
             // Adding it could overwrite commands that only the other leader and its followers have.
             return Optional.of("keep its data directory; the control plane has two leaders");

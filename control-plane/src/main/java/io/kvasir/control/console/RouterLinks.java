@@ -19,6 +19,7 @@ import io.kvasir.control.health.RouterSightings;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.ConsoleCall;
 import io.kvasir.proto.internal.v1.ConsoleHealthGrpc;
 import io.kvasir.proto.internal.v1.ConsoleResult;
@@ -142,13 +143,25 @@ public final class RouterLinks
                 .toList();
     }
 
-    /// The problems that running routers report, one of each kind.
+    /// The problems that running routers report or have, one of each kind.
     public Collection<HealthProblem> problems() {
         Map<String, HealthProblem> byCode = new TreeMap<>();
         reports().stream()
                 .filter(report -> report.getServer().getAlive())
                 .flatMap(report -> report.getProblemsList().stream())
                 .forEach(problem -> byCode.putIfAbsent(problem.getCode(), problem));
+        List<String> tooOld = below(Level.MINIMUM);
+        if (!tooOld.isEmpty()) {
+            HealthProblem problem =
+                    HealthReports.degraded(
+                            "router-too-old",
+                            HealthReports.named("router", tooOld)
+                                    + " with a release before "
+                                    + Level.MINIMUM_RELEASE
+                                    + ", which this cluster does not support",
+                            "stop or upgrade it now; it can drop newer settings from backups, jobs and global tables");
+            byCode.put(problem.getCode(), problem);
+        }
         return byCode.values();
     }
 

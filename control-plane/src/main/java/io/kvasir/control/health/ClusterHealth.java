@@ -8,11 +8,13 @@ import io.kvasir.control.observed.SlowNodes.Outlier;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.ZonePolicy;
+import io.kvasir.control.reconcile.LevelUpgrade;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StreamGap;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.control.state.TableTrait;
 import io.kvasir.model.Plural;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
@@ -72,6 +74,7 @@ public final class ClusterHealth {
                                     + Plural.of(limits.initialNodes(), "node")
                                     + " for a new cluster, or run `kvasir cluster recover` if the control plane has lost its state"));
         } else {
+            health.checkLevel();
             health.checkPartitions();
             DamagedPartitions.problem(snapshot).ifPresent(health.problems::add);
             health.problems.addAll(SplitMembership.ofPartitions(snapshot));
@@ -298,10 +301,28 @@ public final class ClusterHealth {
                         + StreamGap.TAG);
     }
 
+    private void checkLevel() {
+        Level level = snapshot.state().level();
+        if (!level.has(Level.MINIMUM)) {
+            List<String> blockers = LevelUpgrade.ignoringHold(snapshot).waitsFor();
+            problems.add(
+                    HealthReports.unavailable(
+                            "level-too-low",
+                            "the cluster serves no requests until it rises from level %s to %s%s"
+                                    .formatted(
+                                            level,
+                                            Level.MINIMUM,
+                                            blockers.isEmpty()
+                                                    ? ""
+                                                    : ": " + String.join(", ", blockers)),
+                            "start those servers with this release, with an empty data directory if a disk is lost; or remove them with `kvasir control-plane remove`, or `kvasir node drain` and `kvasir node remove`"));
+        }
+    }
+
     /// Reports that the cluster level is held. This does not change the verdict, because an
     /// operator may hold the level for days.
     private void noteHeldLevel() {
-        if (!snapshot.levelHolders().isEmpty()) {
+        if (!snapshot.levelHolders().isEmpty() && snapshot.state().level().has(Level.MINIMUM)) {
             String holders = HealthReports.named("control plane", snapshot.levelHolders());
             String reason = "the level is held at " + snapshot.state().level() + " by " + holders;
             String next = "run `kvasir cluster finalize-upgrade`, or roll back";

@@ -5,6 +5,7 @@ import io.kvasir.control.state.Command;
 import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.Evaluation;
 import io.kvasir.control.state.Evaluator;
+import io.kvasir.control.state.MinimumLevel;
 import io.kvasir.control.state.Reply;
 import io.kvasir.control.state.StateCodec;
 import io.kvasir.control.state.StateRecord;
@@ -170,7 +171,9 @@ public final class CommandLog implements AutoCloseable {
     /// A command whose evaluation throws has no effect and must not fail the rest of the batch.
     private static Evaluation evaluate(ClusterState state, Command command) {
         try {
-            return Evaluator.evaluate(state, command);
+            return MinimumLevel.allows(state, command)
+                    ? Evaluator.evaluate(state, command)
+                    : MinimumLevel.rejection(state);
         } catch (RuntimeException bug) {
             LOG.error("{} cannot be evaluated", command, bug);
             RequestFailure failure =

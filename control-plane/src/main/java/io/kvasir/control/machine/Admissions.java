@@ -101,10 +101,10 @@ public final class Admissions {
                 Duration.between(clock, now).abs().compareTo(CLOCK_SKEW_MAX) <= 0,
                 "this machine's clock shows %s, and the cluster's %s; they may differ by %d minutes"
                         .formatted(clock, now, CLOCK_SKEW_MAX.toMinutes()));
-        Level level = fleet.snapshot().state().level();
+        Level level = fleet.snapshot().state().buildLevelMin();
         require(
                 Level.ofWire(request.getLevel()).has(level),
-                "the cluster is at level " + level + "; upgrade this machine");
+                "the cluster needs level " + level + "; upgrade this machine");
         require(
                 !address.getHost().contains(":") || level.has(Level.MOVING_MACHINES),
                 "an IPv6 host needs cluster level %s; finish the upgrade first"

@@ -3,31 +3,44 @@ package io.kvasir.control.reconcile;
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.internal.v1.Machine;
+import io.kvasir.proto.v1.MachineStatus.State;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The cluster level that can be activated, and the servers that block a higher one. Every
 /// registered node and control plane must report its supported level, since a silent server may
 /// come back with an older build. Pure.
+///
+/// A cluster below [Level#MINIMUM] serves no requests, so it rises at least to that level: no hold
+/// keeps it lower, and one without partitions waits only briefly for a silent server.
 ///
 /// @param to the highest possible level; the current one if it cannot rise
 /// @param waitsFor the reasons that it is below this build's level, one per server
 public record LevelUpgrade(Level to, List<String> waitsFor) {
     private static final long REPORTS_WAIT_NANOS_MAX = 30_000_000_000L;
 
+    /// Long enough for a slow first poll, so that a new cluster usually begins at this build's
+    /// level.
+    private static final Duration BEGINNING_WAIT = Duration.ofSeconds(3);
+
     public LevelUpgrade {
         waitsFor = List.copyOf(waitsFor);
     }
 
     /// The upgrade that the cluster performs without an operator. While a control plane holds the
-    /// level, there is none, and the result says that it waits for the operator.
+    /// level, it ends at the minimum, and the result says that it waits for the operator.
     public static LevelUpgrade of(ClusterSnapshot snapshot) {
         LevelUpgrade possible = ignoringHold(snapshot);
         if (snapshot.levelHolders().isEmpty()) {
@@ -35,7 +48,7 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
         }
         List<String> waitsFor = new ArrayList<>(possible.waitsFor());
         waitsFor.add("it is held until `kvasir cluster finalize-upgrade`");
-        return new LevelUpgrade(snapshot.state().level(), waitsFor);
+        return new LevelUpgrade(lower(possible.to(), snapshot.state().buildLevelMin()), waitsFor);
     }
 
     /// Returns the command that raises a held level, or empty until every server has reported after
@@ -56,7 +69,7 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
             throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, message);
         }
         boolean reported = snapshot.observed().controlPlanes().startNanos() - requestedNanos > 0;
-        for (NodeId node : snapshot.state().nodes().keySet()) {
+        for (NodeId node : nodes(snapshot.state())) {
             reported &= snapshot.observed().silentNanos(node, nowNanos) < nowNanos - requestedNanos;
         }
         return reported
@@ -64,8 +77,15 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
                 : Optional.empty();
     }
 
-    private static LevelUpgrade ignoringHold(ClusterSnapshot snapshot) {
+    /// The upgrade that the servers' builds allow.
+    public static LevelUpgrade ignoringHold(ClusterSnapshot snapshot) {
         Level present = snapshot.state().level();
+        Level ofSilent =
+                snapshot.isBeginning()
+                                && !snapshot.observed()
+                                        .isRecent(snapshot.nowNanos(), BEGINNING_WAIT)
+                        ? Level.MINIMUM
+                        : present;
         Level to = Level.OF_BUILD;
         List<String> waitsFor = new ArrayList<>();
         Map<String, Optional<Level>> controlPlanes = snapshot.observed().controlPlanes().levels();
@@ -74,18 +94,31 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
             waitsFor.add("the control planes have not been queried yet");
         }
         for (Map.Entry<String, Optional<Level>> each : controlPlanes.entrySet()) {
-            to = lower(to, each.getValue().orElse(present));
+            to = lower(to, each.getValue().orElse(ofSilent));
             blocker("control plane " + each.getKey(), each.getValue()).ifPresent(waitsFor::add);
         }
-        for (NodeId node : snapshot.state().nodes().keySet()) {
+        for (NodeId node : nodes(snapshot.state())) {
             Optional<Level> level =
                     snapshot.health(node) == NodeHealth.ALIVE
                             ? snapshot.observed().report(node).map(NodeReport::level)
                             : Optional.empty();
-            to = lower(to, level.orElse(present));
+            to = lower(to, level.orElse(ofSilent));
             blocker("node " + node, level).ifPresent(waitsFor::add);
         }
-        return new LevelUpgrade(to.has(present) ? to : present, waitsFor);
+        return new LevelUpgrade(to.has(snapshot.state().buildLevelMin()) ? to : present, waitsFor);
+    }
+
+    /// The nodes that may run again. A removed machine's cannot, because its key is revoked, but it
+    /// stays registered until another machine has taken its replicas.
+    private static List<NodeId> nodes(ClusterState state) {
+        Set<String> removed =
+                state.registry().machines().stream()
+                        .filter(each -> each.getState() == State.REMOVED)
+                        .map(Machine::getId)
+                        .collect(Collectors.toSet());
+        return state.nodes().keySet().stream()
+                .filter(node -> !removed.contains(node.value()))
+                .toList();
     }
 
     private static Level lower(Level one, Level other) {

@@ -28,7 +28,7 @@ final class LostRules {
 
     List<RepairRules> repairs(ClusterSnapshot snapshot, Instant now) {
         ClusterState state = snapshot.state();
-        if (!state.level().has(Level.RULES_REPAIR) || Safeguard.RULES_DELIVERY.isOff()) {
+        if (!state.level().has(Level.MINIMUM) || Safeguard.RULES_DELIVERY.isOff()) {
             return List.of();
         }
         addSuspects(state);

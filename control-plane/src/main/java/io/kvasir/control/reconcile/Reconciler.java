@@ -11,6 +11,7 @@ import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.Plan;
 import io.kvasir.control.placement.plan.PlannedCommand;
 import io.kvasir.control.state.Command;
+import io.kvasir.control.state.MinimumLevel;
 import io.kvasir.control.state.Reply;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.NodeId;
@@ -195,8 +196,10 @@ public final class Reconciler implements AutoCloseable {
         operations = operationsIn(snapshot);
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (Command command : Confirmations.of(snapshot, clock.instant())) {
-            LOG.info("Confirmed by heartbeats: {}", command);
-            results.add(commands.submit(command));
+            if (MinimumLevel.allows(snapshot.state(), command)) {
+                LOG.info("Confirmed by heartbeats: {}", command);
+                results.add(commands.submit(command));
+            }
         }
         for (Command.RepairRules repair : lostRules.repairs(snapshot, clock.instant())) {
             LOG.warn(
@@ -214,6 +217,9 @@ public final class Reconciler implements AutoCloseable {
         Plan plan = Planner.plan(snapshot, limits(), random);
         planning = Duration.ofNanos(cluster.nowNanos() - begun);
         for (PlannedCommand action : plan.actions()) {
+            if (!MinimumLevel.allows(snapshot.state(), action.command())) {
+                continue;
+            }
             announce(action.command(), action.reason());
             results.add(commands.submit(action.command()));
         }

@@ -10,6 +10,7 @@ import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.ClusterHeader;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.MaintenanceGrpc;
@@ -20,8 +21,11 @@ import java.util.function.Supplier;
 
 /// An interceptor that makes a control plane unavailable to the routers of another cluster. A
 /// control plane that has lost its state has lost its cluster id too, so it rejects all the routers
-/// of its former cluster. They keep serving from the maps that they have.
+/// of its former cluster. They keep serving from the maps that they have. It also rejects callers
+/// whose builds are too old.
 public final class ClusterGuard implements ServerInterceptor {
+    static final String CALLER = "this router or direct client";
+
     private final Supplier<ClusterState> state;
 
     public ClusterGuard(Supplier<ClusterState> state) {
@@ -34,8 +38,11 @@ public final class ClusterGuard implements ServerInterceptor {
         String caller = headers.get(ClusterHeader.KEY);
         ClusterState now = state.get();
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        Optional<StatusRuntimeException> tooOld = BuildHeader.rejection(headers, CALLER);
         StatusRuntimeException rejection;
-        if (now.isRecovering() && TablesGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+        if (tooOld.isPresent()) {
+            rejection = tooOld.get();
+        } else if (now.isRecovering() && TablesGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             rejection = recovering();
         } else if (caller == null
                 || now.id().map(ClusterId::toString).equals(Optional.of(caller))

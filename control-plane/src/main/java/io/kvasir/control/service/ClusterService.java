@@ -20,6 +20,7 @@ import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -73,6 +74,10 @@ public final class ClusterService implements BindableService, ClusterGrpc.AsyncS
 
     private void watch(WatchMapRequest request, StreamObserver<EncodedUpdate> updates) {
         try {
+            // Routers and direct clients have asked for deltas since 0.5.0.
+            if (!request.getTableDeltas()) {
+                throw BuildHeader.tooOld(ClusterGuard.CALLER);
+            }
             gate.requireLeading();
             publisher.add(request, (ServerCallStreamObserver<EncodedUpdate>) updates);
         } catch (RuntimeException rejection) {

@@ -141,13 +141,13 @@ public final class HeartbeatService extends ControlPlaneGrpc.ControlPlaneImplBas
     private static void rejectIncompatibleNode(
             ClusterState state, HeartbeatRequest request, NodeReport report) {
         Node node = report.node();
-        if (!report.level().has(state.level())) {
+        if (!report.level().has(state.buildLevelMin())) {
             throw rejected(
                     node,
                     "its build supports only cluster level "
                             + report.level()
-                            + ", but the cluster is at level "
-                            + state.level()
+                            + ", but the cluster needs level "
+                            + state.buildLevelMin()
                             + "; start it with a newer version");
         }
         if (state.id().isEmpty()) {

@@ -9,7 +9,6 @@ import io.kvasir.control.state.Command;
 import io.kvasir.control.state.History;
 import io.kvasir.control.state.ManagedChanges;
 import io.kvasir.control.state.TableEntry;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.JobTable;
@@ -18,7 +17,6 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ManagedCodec;
-import io.kvasir.proto.RequiredLevel;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.CreateManagedRequest;
 import io.kvasir.proto.internal.v1.GetTimeRequest;
@@ -92,9 +90,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                                     TableSettingsCodec.fromWire(request.getUpdate()),
                                     clock.instant());
                     requireNewRegions(update.name(), request.getStrongReplicas());
-                    if (RequiredLevel.createsVectorIndex(request.getUpdate())) {
-                        tables.requireCurrentRouters();
-                    }
+
                     Table changed = tables.run(new Command.ChangeManaged(update, request));
                     return request.hasFinishFill() ? waits.awaitCreated(changed) : changed;
                 });
@@ -165,7 +161,7 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 reply,
                 () -> {
                     gate.requireLeading();
-                    waits.awaitLevel(Level.CHANGE_LOG);
+                    waits.awaitLevel();
                     // The response has the stored capacity, not the units that auto scaling
                     // computes. Those must not be copied to backups and other regions.
                     return TableResponse.newBuilder()

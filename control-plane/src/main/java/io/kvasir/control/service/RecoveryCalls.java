@@ -10,7 +10,6 @@ import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.cluster.ClusterId;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.PartitionRecovery;
@@ -155,12 +154,11 @@ final class RecoveryCalls {
                     ErrorCode.UNAVAILABLE,
                     "the control plane's leader is new, and is waiting for the nodes' reports");
         }
-        if (snapshot.state().isRecoverable() && !snapshot.state().level().has(Level.CHANGE_LOG)) {
+        if (snapshot.isBeginning()) {
             throw new RequestFailedException(
                     ErrorCode.UNAVAILABLE,
                     "the empty control plane is still starting: "
                             + LevelUpgrade.of(snapshot).waitsFor());
         }
-        snapshot.state().requireLevel(Level.CHANGE_LOG, "Recovery commands");
     }
 }

@@ -53,11 +53,12 @@ public final class TableWaits {
         changed.raise();
     }
 
-    /// Waits until the cluster reaches the level. On timeout it returns, and the command then fails
-    /// with an error about the level.
-    void awaitLevel(Level needed) throws InterruptedException {
+    /// Waits until the cluster reaches the minimum level. On timeout it returns, and the command
+    /// then fails with an error about the level.
+    void awaitLevel() throws InterruptedException {
         awaitCondition(
-                () -> state.get().level().has(needed), CallTimeouts.millis(LEVEL_TIMEOUT_MILLIS));
+                () -> state.get().level().has(Level.MINIMUM),
+                CallTimeouts.millis(LEVEL_TIMEOUT_MILLIS));
     }
 
     /// Waits until the name is not held by a deleted table. On timeout it returns, and the creation

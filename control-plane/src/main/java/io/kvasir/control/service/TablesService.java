@@ -10,7 +10,6 @@ import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Reply;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.Limits;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -23,7 +22,6 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.IndexCodec;
-import io.kvasir.proto.RequiredLevel;
 import io.kvasir.proto.StreamCodec;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.v1.CreateTableRequest;
@@ -38,7 +36,6 @@ import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -61,12 +58,11 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
     private final StrongRegions regions;
     private final UnaryOperator<Table> scaled;
     private final BiFunction<Table, String, ListHotKeysResponse> hotKeys;
-    private final Supplier<List<String>> outdatedRouters;
+
     private final InstantSource clock;
 
     /// @param scaled applies auto scaling to the provisioned units of a table in a response
     /// @param hotKeys lists the hot keys of a table, or of its index with the given name
-    /// @param outdatedRouters lists the attached routers that predate vector indexes
     public TablesService(
             CommandLog commands,
             LeaderGate gate,
@@ -76,7 +72,6 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
             StrongRegions regions,
             UnaryOperator<Table> scaled,
             BiFunction<Table, String, ListHotKeysResponse> hotKeys,
-            Supplier<List<String>> outdatedRouters,
             InstantSource clock) {
         this.commands = commands;
         this.gate = gate;
@@ -86,7 +81,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         this.regions = regions;
         this.scaled = scaled;
         this.hotKeys = hotKeys;
-        this.outdatedRouters = outdatedRouters;
+
         this.clock = clock;
     }
 
@@ -121,10 +116,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
         request.getIndexesList().forEach(TablesService::requireProjectedOnce);
         requireValidTags(TableSettingsCodec.fromWire(request.getSettings()).tags());
         gate.requireLeading();
-        awaitLevel(RequiredLevel.of(request));
-        if (RequiredLevel.createsVectorIndex(request)) {
-            requireCurrentRouters();
-        }
+        waits.awaitLevel();
         waits.awaitFree(name);
         return run(
                 new Command.CreateTable(
@@ -148,10 +140,7 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 () -> {
                     request.getIndexChangesList()
                             .forEach(change -> requireProjectedOnce(change.getCreate()));
-                    awaitLevel(RequiredLevel.of(request));
-                    if (RequiredLevel.createsVectorIndex(request)) {
-                        requireCurrentRouters();
-                    }
+
                     TableName name = JobTable.requireOther(new TableName(request.getTable()));
                     TableChange change = TableSettingsCodec.fromWire(request);
                     requireValidTags(change.tagsPut());
@@ -183,24 +172,6 @@ public final class TablesService extends TablesGrpc.TablesImplBase {
                 throw new InvalidArgumentException(
                         "index '" + index.getName() + "' includes attribute '" + name + "' twice");
             }
-        }
-    }
-
-    /// The cluster level does not cover routers, and an older one would drop the vector definition
-    /// from the backups and shared settings that it writes.
-    void requireCurrentRouters() {
-        List<String> outdated = outdatedRouters.get();
-        if (!outdated.isEmpty()) {
-            throw new InvalidArgumentException(
-                    "vector indexes require all routers to be upgraded; these are not: "
-                            + String.join(", ", outdated));
-        }
-    }
-
-    private void awaitLevel(Level needed) throws InterruptedException {
-        if (!needed.equals(Level.FIRST)) {
-            gate.requireLeading();
-            waits.awaitLevel(needed);
         }
     }
 

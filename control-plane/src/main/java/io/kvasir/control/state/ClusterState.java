@@ -109,6 +109,11 @@ public final class ClusterState {
         return mark == null ? Level.FIRST : mark.level();
     }
 
+    /// The lowest level that the build of a node or control plane must support.
+    public Level buildLevelMin() {
+        return level().has(Level.MINIMUM) ? level() : Level.MINIMUM;
+    }
+
     /// @param features the plural subject of the error message
     /// @throws InvalidArgumentException if the cluster is below the level
     public void requireLevel(Level needed, String features) {

@@ -1,10 +1,13 @@
 package io.kvasir.control.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -19,6 +22,7 @@ import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.TableSettingsCodec;
 import io.kvasir.proto.internal.v1.Assignment;
@@ -26,6 +30,7 @@ import io.kvasir.proto.internal.v1.ControlPlaneGrpc;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.HeartbeatResponse;
 import io.kvasir.proto.internal.v1.ReplicaReport;
+import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -47,7 +52,9 @@ import io.kvasir.proto.v1.Table;
 import io.kvasir.proto.v1.TableState;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.proto.v1.WatchMapRequest;
 import io.kvasir.routing.ControlPlaneCalls;
+import io.kvasir.routing.RoutingCore;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -299,6 +306,26 @@ class ControlPlaneIT {
                 .as("the id comes with the first partition")
                 .hasSize(1);
         assertThat(beat(address, holding).getLevel()).isEqualTo(Level.OF_BUILD.value());
+    }
+
+    @Test
+    void rejectsRoutersAndDirectClientsThatAreTooOld() throws Exception {
+        ControlPlane control = start(ControlPlaneConfigs.single(directory, 1, 1));
+        ManagedChannel channel =
+                RoutingCore.channel(control.grpcAddress(), TlsMaterial.PLAIN_TEXT).build();
+        Metadata old = new Metadata();
+        old.put(BuildHeader.KEY, Integer.toString(Level.MINIMUM.value() - 1));
+        try {
+            var cluster = ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(WAIT);
+            assertThatThrownBy(() ->
+                            cluster.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(old))
+                                    .describeCluster(DescribeClusterRequest.getDefaultInstance()))
+                    .hasMessageContaining("too old; upgrade it to " + Level.MINIMUM_RELEASE);
+            assertThatThrownBy(() -> cluster.watchMap(WatchMapRequest.getDefaultInstance()).next())
+                    .hasMessageContaining("too old");
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private static String rejection(List<String> address, HeartbeatRequest report) {

@@ -40,7 +40,7 @@ final class UpdateWatch implements AutoCloseable {
         for (int i = 0; !context.isCancelled(); i++) {
             try {
                 ClusterGrpc.newBlockingStub(channels.get(i % channels.size()))
-                        .watchMap(WatchMapRequest.getDefaultInstance())
+                        .watchMap(WatchMapRequest.newBuilder().setTableDeltas(true).build())
                         .forEachRemaining(updates);
             } catch (StatusRuntimeException ended) {
                 Thread.sleep(PAUSE);

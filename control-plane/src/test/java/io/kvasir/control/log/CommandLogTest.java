@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Reply;
+import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.model.cluster.Node;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.TableName;
@@ -26,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommandLogTest {
+    private static final Command RAISE = new Command.RaiseLevel(Level.MINIMUM, new ClusterId(7));
+
     @TempDir Path directory;
 
     private ControlStateMachine stateMachine;
@@ -50,6 +58,7 @@ class CommandLogTest {
 
     @Test
     void commandIsAppliedBeforeItsReply() {
+        commands.submit(RAISE).join();
         CommandResult result = commands.submit(create("orders")).join();
 
         assertThat(result).isInstanceOf(CommandResult.Replied.class);
@@ -58,6 +67,7 @@ class CommandLogTest {
 
     @Test
     void batchesQueuedCommandsWithinEntrySizeLimit() {
+        commands.submit(RAISE).join();
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             results.add(commands.submit(create("table-" + i)));
@@ -66,7 +76,23 @@ class CommandLogTest {
         results.forEach(
                 result -> assertThat(result.join()).isInstanceOf(CommandResult.Replied.class));
         assertThat(stateMachine.state().tables()).hasSize(1000);
-        assertThat(log.entries).isBetween(2, 999);
+        assertThat(log.entries).isBetween(3, 1000);
+    }
+
+    @Test
+    void onlyServersChangeBelowTheMinimumLevel() {
+        Node node = new Node(new NodeId("n1"), new StorageId("s"), "h:1", "h:2", "");
+        commands.submit(new Command.RegisterNode(node)).join();
+
+        assertThat(commands.submit(create("orders")).join())
+                .isEqualTo(
+                        new CommandResult.Replied(
+                                new Reply.Refused(
+                                        RequestFailure.of(
+                                                ErrorCode.UNAVAILABLE,
+                                                Level.FIRST.belowMinimum()))));
+        assertThat(stateMachine.state().tables()).isEmpty();
+        assertThat(stateMachine.state().nodes()).containsOnlyKeys(node.id());
     }
 
     @Test
@@ -80,6 +106,7 @@ class CommandLogTest {
 
     @Test
     void unknownAppendIsUnknownOutcomeAndRetrySeesItsEffect() {
+        commands.submit(RAISE).join();
         log.ending = result -> new AppendResult.Unknown("leadership lost");
         assertThat(commands.submit(create("orders")).join())
                 .isInstanceOf(CommandResult.Unknown.class);
@@ -95,6 +122,7 @@ class CommandLogTest {
 
     @Test
     void onlyConfirmedLeaderRejectsCommands() {
+        commands.submit(RAISE).join();
         commands.submit(create("orders")).join();
         Command other =
                 new Command.CreateTable(

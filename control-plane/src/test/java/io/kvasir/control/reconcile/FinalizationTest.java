@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class FinalizationTest {
-    private static final Level OLD = Level.VECTOR_INDEXES;
+    private static final Level OLD = Level.MINIMUM;
     private static final Level NEW = Level.OF_BUILD;
     private static final ClusterId ID = new ClusterId(7);
     private static final Node NODE =

@@ -7,16 +7,22 @@ import io.kvasir.control.observed.NodeCapacity;
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.observed.Observed;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.ClusterMark;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.Evaluator;
+import io.kvasir.control.state.Registry;
 import io.kvasir.control.state.StateRecord;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
+import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.proto.internal.v1.StoredRegistry;
+import io.kvasir.proto.v1.MachineStatus.State;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,6 +35,8 @@ class LevelUpgradeTest {
     private static final Duration SILENCE = Duration.ofSeconds(1);
     private static final Optional<Level> NEW = Optional.of(Level.OF_BUILD);
     private static final Optional<Level> OLD = Optional.of(Level.FIRST);
+
+    private static final long LATER = Duration.ofMinutes(1).toNanos();
 
     private Observed observed = Observed.since(0);
     private ClusterState state = ClusterState.EMPTY;
@@ -81,14 +89,56 @@ class LevelUpgradeTest {
         controlPlanes(NEW, NEW, "c2");
         assertThat(rise(0)).isEqualTo(new LevelUpgrade(Level.OF_BUILD, List.of()));
 
+        replay(new StateRecord.ClusterPut(new ClusterMark(Level.MINIMUM, new ClusterId(7))));
+        assertThat(rise(0).to()).isEqualTo(Level.MINIMUM);
+        assertThat(rise(0).waitsFor()).singleElement().asString().contains("held");
+    }
+
+    @Test
+    void holdStopsAtTheMinimum() {
+        addPartition();
+        controlPlanes(NEW, NEW, "c2");
+
+        assertThat(rise(0).to()).isEqualTo(Level.MINIMUM);
+    }
+
+    @Test
+    void newClusterStopsWaitingForASilentServer() {
+        controlPlanes(NEW, Optional.empty());
+        assertThat(rise(LATER).to()).isEqualTo(Level.MINIMUM);
+
+        addPartition();
+        assertThat(rise(LATER).to()).as("with data").isEqualTo(Level.FIRST);
+    }
+
+    @Test
+    void removedMachineBlocksNothing() {
+        addPartition();
+        controlPlanes(NEW, NEW);
+        node("n1", Level.OF_BUILD);
+        assertThat(rise(LATER).waitsFor()).containsExactly("node n1 is silent");
+
+        StoredRegistry.Builder registry = StoredRegistry.newBuilder();
+        registry.getMembersBuilder().addMachinesBuilder().setId("n1").setState(State.REMOVED);
+        replay(new StateRecord.RegistryPut(new Registry(registry.build())));
+        assertThat(rise(LATER)).isEqualTo(new LevelUpgrade(Level.OF_BUILD, List.of()));
+    }
+
+    private void addPartition() {
+        node("n1", Level.OF_BUILD);
+        NodeId node = new NodeId("n1");
+        var first =
+                new Command.NewPartition(
+                        KeyRange.ALL, List.of(new ReplicaId(node, new StorageId("s"))), node);
         state =
                 Evaluator.evaluate(
-                                state,
-                                new Command.RaiseLevel(Level.VECTOR_INDEXES, new ClusterId(7)))
+                                state, new Command.CreatePartitions(List.of(first), Instant.EPOCH))
                         .after(state);
+        assertThat(state.partitions()).hasSize(1);
+    }
 
-        assertThat(rise(0).to()).isEqualTo(Level.VECTOR_INDEXES);
-        assertThat(rise(0).waitsFor()).singleElement().asString().contains("held");
+    private void replay(StateRecord record) {
+        state = state.apply(new EntryStamp(1, state.version() + 1), List.of(record));
     }
 
     private void controlPlanes(Optional<Level> first, Optional<Level> second, String... holders) {
@@ -102,10 +152,7 @@ class LevelUpgradeTest {
 
     private void node(String name, Level level) {
         Node node = new Node(new NodeId(name), new StorageId("s"), "h:1", "h:2", "");
-        state =
-                state.apply(
-                        new EntryStamp(1, state.version() + 1),
-                        List.of(new StateRecord.NodePut(node)));
+        replay(new StateRecord.NodePut(node));
         observed = observed.with(NodeReport.of(node, 0, List.of(), NodeCapacity.UNKNOWN, level));
     }
 

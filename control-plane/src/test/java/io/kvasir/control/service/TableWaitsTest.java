@@ -143,19 +143,19 @@ class TableWaitsTest {
 
     /// `kvasir dev` reports ready, and the first command creates a table with an index.
     @Test
-    void waitsForNewClusterToReachRequiredLevel() throws Exception {
-        AtomicReference<ClusterState> state = new AtomicReference<>(at(Level.TABLE_RULES));
+    void waitsForNewClusterToReachTheMinimumLevel() throws Exception {
+        AtomicReference<ClusterState> state = new AtomicReference<>(ClusterState.EMPTY);
         TableWaits waits = new TableWaits(state::get, Timers.SYSTEM);
         FutureTask<Boolean> requested =
                 new FutureTask<>(() -> {
-                    waits.awaitLevel(Level.INDEXES);
-                    return state.get().level().has(Level.INDEXES);
+                    waits.awaitLevel();
+                    return state.get().level().has(Level.MINIMUM);
                 });
         Thread requesting = Thread.ofVirtual().start(requested);
         while (requesting.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
-        state.set(at(Level.INDEXES));
+        state.set(at(Level.MINIMUM));
         waits.changed();
         assertThat(requested.get(60, TimeUnit.SECONDS)).isTrue();
     }

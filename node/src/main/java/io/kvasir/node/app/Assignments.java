@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// assignment until it receives a fresh response.
 public final class Assignments {
     private static final Logger LOG = LoggerFactory.getLogger(Assignments.class);
-    private static final String FILE = "assignments.pb";
+    static final String FILE = "assignments.pb";
 
     private final NodeRecords directory;
     private final LongSupplier nanoTime;

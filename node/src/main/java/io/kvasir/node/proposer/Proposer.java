@@ -256,9 +256,10 @@ public final class Proposer {
     }
 
     /// Whether the replica leads and its node has the cluster time. Until then, a command would
-    /// take its version from the machine's clock, and a version in the future is permanent.
+    /// take its version from the machine's clock, and a version in the future is permanent. The
+    /// cluster must also have the minimum level, because entries have the formats of that level.
     public boolean acceptsCommands() {
-        return leading && clock.isSet().getAsBoolean();
+        return leading && clock.isSet().getAsBoolean() && level.get().has(Level.MINIMUM);
     }
 
     public void admitBy(DiskAdmission admission) {

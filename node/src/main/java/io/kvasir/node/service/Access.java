@@ -2,6 +2,7 @@ package io.kvasir.node.service;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
@@ -20,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
-/// The admission checks for every request: partition, epoch, key range, leadership and staleness.
-/// Waiting never blocks a thread. A failed check throws `RejectedException` or fails the future
-/// with it.
+/// The admission checks for every request: partition, cluster level, epoch, key range, leadership
+/// and staleness. Waiting never blocks a thread. A failed check throws `RejectedException` or fails
+/// the future with it.
 final class Access {
     private static final long CONFIRM_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
@@ -80,6 +81,9 @@ final class Access {
                             replicas,
                             first,
                             "this node does not hold partition " + requested.getId()));
+        }
+        if (!replicas.level().has(Level.MINIMUM)) {
+            throw new RejectedException(ErrorCode.REJECTED, replicas.level().belowMinimum());
         }
         PartitionState state = replica.state();
         if (state.epoch().value() != requested.getEpoch() && !Safeguard.EPOCH_CHECK.isOff()) {

@@ -96,7 +96,7 @@ final class TestNodes implements AutoCloseable {
     final List<String> controlPlanes = new ArrayList<>();
 
     /// 0 if the cluster has no id.
-    private long cluster;
+    private long cluster = 7;
 
     TestNodes(Path directory) {
         this(directory, NodeConfig.Timing.DEFAULT.electionMin());
@@ -321,7 +321,7 @@ final class TestNodes implements AutoCloseable {
         return HeartbeatResponse.newBuilder()
                 .addAllAvoidedNodes(avoided)
                 .setCluster(cluster)
-                .setLevel(cluster == 0 ? 0 : Level.OF_BUILD.value());
+                .setLevel(Level.OF_BUILD.value());
     }
 
     private List<ReplicaId> replicas(String... members) {

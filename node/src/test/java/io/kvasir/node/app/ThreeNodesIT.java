@@ -231,7 +231,6 @@ class ThreeNodesIT {
     @Test
     void rejectsRequestOfOtherClusterWithoutHints() {
         nodes.write(PARTITION, put("a", "1"));
-        nodes.join(new ClusterId(7), PARTITION, "n1", "n2", "n3");
         String leader = nodes.leader(PARTITION);
         ReadRequest request = keys(Consistency.STRONG, "a");
         ReadRequest.Builder named = request.toBuilder();

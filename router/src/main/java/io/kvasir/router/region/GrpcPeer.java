@@ -16,6 +16,7 @@ import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.PeerCuts;
 import io.kvasir.proto.internal.v1.PeerForwardRequest;
@@ -83,7 +84,9 @@ final class GrpcPeer implements Peer, AutoCloseable {
                     RoutingCore.channel(
                                     router,
                                     tls.map(GrpcPeer::credentials).orElse(TlsMaterial.PLAIN_TEXT))
-                            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                            .intercept(
+                                    MetadataUtils.newAttachHeadersInterceptor(headers),
+                                    BuildHeader.SENDER)
                             .build());
         }
         current = new AtomicInteger(ThreadLocalRandom.current().nextInt(channels.size()));
@@ -103,7 +106,9 @@ final class GrpcPeer implements Peer, AutoCloseable {
             channels.add(
                     RoutingCore.channel(router, pinned)
                             .overrideAuthority(LINK_AUTHORITY)
-                            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                            .intercept(
+                                    MetadataUtils.newAttachHeadersInterceptor(headers),
+                                    BuildHeader.SENDER)
                             .build());
         }
         current = new AtomicInteger(ThreadLocalRandom.current().nextInt(channels.size()));

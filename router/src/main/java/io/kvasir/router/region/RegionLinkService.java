@@ -15,6 +15,7 @@ import io.kvasir.jobs.region.LocalPeer;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.PeerCuts;
 import io.kvasir.proto.internal.v1.PeerForwardRequest;
@@ -27,6 +28,7 @@ import io.kvasir.proto.internal.v1.PeerReport;
 import io.kvasir.proto.internal.v1.PeerWatchRequest;
 import io.kvasir.proto.internal.v1.PeerWatchResponse;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -59,6 +61,11 @@ final class RegionLinkService extends RegionLinkGrpc.RegionLinkImplBase {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            var tooOld = BuildHeader.rejection(headers, "the calling region").orElse(null);
+            if (tooOld != null) {
+                call.close(tooOld.getStatus(), Objects.requireNonNull(tooOld.getTrailers()));
+                return new ServerCall.Listener<>() {};
+            }
             Context context =
                     LinkCredentials.ofHeader(headers.get(GrpcPeer.AUTHORIZATION))
                             .map(link -> Context.current().withValue(LINKED, link.region()))

@@ -9,7 +9,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.kvasir.jobs.region.LocalPeer;
 import io.kvasir.jobs.region.Region;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.internal.v1.PeerJoinRequest;
 import io.kvasir.proto.internal.v1.PeerReport;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
@@ -26,8 +28,18 @@ class RegionLinkServiceTest {
         assertThat(joinAsEu("Basic YTpi").getDescription()).contains(ADMITTED);
     }
 
-    @SuppressWarnings("unchecked") // The handler is that of the call's method.
+    @Test
+    void rejectsARegionBelowTheMinimumLevel() {
+        assertThat(joinAsEu("Region eu:00", Level.MINIMUM.value() - 1).getDescription())
+                .contains("the calling region is too old");
+    }
+
     private static Status joinAsEu(String authorization) {
+        return joinAsEu(authorization, Level.MINIMUM.value());
+    }
+
+    @SuppressWarnings("unchecked") // The handler is that of the call's method.
+    private static Status joinAsEu(String authorization, int level) {
         Region us =
                 new Region(
                         "us",
@@ -47,6 +59,7 @@ class RegionLinkServiceTest {
                                 .getServerCallHandler();
         Metadata headers = new Metadata();
         headers.put(GrpcPeer.AUTHORIZATION, authorization);
+        headers.put(BuildHeader.KEY, Integer.toString(level));
         PeerJoinRequest.Builder join = PeerJoinRequest.newBuilder();
         join.getRouteBuilder().setTable("Carts").setRegion("us").setFrom("a").setTo("b");
         join.getGroupBuilder().addMembersBuilder().setId("a").setRegion("eu");

@@ -141,8 +141,7 @@ public final class SimulatedControlPlanes {
                         .services(
                                 () -> Enforcement.OFF,
                                 new TlsReports(name, TlsStatus::getDefaultInstance),
-                                new LastHeartbeats(),
-                                List::of)
+                                new LastHeartbeats())
                         .stream()
                         .flatMap(service ->
                                 ServerInterceptors.intercept(service, core.interceptors())

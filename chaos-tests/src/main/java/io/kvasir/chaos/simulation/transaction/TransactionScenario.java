@@ -107,7 +107,7 @@ public abstract class TransactionScenario extends ClusterScenario {
 
     /// @param upgrades whether the run begins at an earlier cluster level
     protected final void start(boolean upgrades) {
-        nodes.setLevel(upgrades ? Level.TOMBSTONES : Level.OF_BUILD);
+        nodes.setLevel(upgrades ? Level.MINIMUM : Level.OF_BUILD);
         for (int i = keysPerPartition; i < keys.size(); i += keysPerPartition) {
             Bytes start = keys.get(i);
             while (controlPlane

@@ -121,6 +121,14 @@ public record Level(int value) implements Comparable<Level> {
     /// The backup setup can hold certificate authorities for its store.
     public static final Level STORE_AUTHORITIES = REVERTED_DISKS;
 
+    /// The level of the previous release. Below it, a cluster opens its data and repairs its
+    /// replicas, but evaluates no request. So only replays need to check for a level up to this
+    /// one.
+    public static final Level MINIMUM = new Level(11);
+
+    /// The release that has introduced [#MINIMUM].
+    public static final String MINIMUM_RELEASE = "0.6.0";
+
     /// The level that this build supports.
     public static final Level OF_BUILD = REVERTED_DISKS;
 
@@ -138,6 +146,12 @@ public record Level(int value) implements Comparable<Level> {
     /// Whether the features introduced with `needed` may be used.
     public boolean has(Level needed) {
         return value >= needed.value;
+    }
+
+    /// The reason why a cluster at this level rejects a request.
+    public String belowMinimum() {
+        return "the cluster is at level %s, and serves no requests until all its servers run this release and it has reached level %s; see `kvasir cluster health`"
+                .formatted(this, MINIMUM);
     }
 
     @Override

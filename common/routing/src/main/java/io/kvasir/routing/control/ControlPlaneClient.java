@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.BuildHeader;
 import io.kvasir.proto.ClusterHeader;
 import io.kvasir.proto.LeaderTrailer;
 import io.kvasir.routing.map.MapCache;
@@ -117,7 +118,7 @@ public final class ControlPlaneClient implements AutoCloseable {
     }
 
     private Channel learning(String address) {
-        return ClientInterceptors.intercept(channel(address), addresses);
+        return ClientInterceptors.intercept(channel(address), addresses, BuildHeader.SENDER);
     }
 
     private synchronized ManagedChannel channel(String address) {

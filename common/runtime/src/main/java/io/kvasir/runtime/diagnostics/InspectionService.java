@@ -1,6 +1,8 @@
 package io.kvasir.runtime.diagnostics;
 
 import io.grpc.stub.StreamObserver;
+import io.kvasir.model.cluster.Level;
+import io.kvasir.proto.internal.v1.GetBuildResponse;
 import io.kvasir.proto.internal.v1.InspectRequest;
 import io.kvasir.proto.internal.v1.InspectionGrpc;
 import io.kvasir.proto.internal.v1.SelfCheck;
@@ -71,6 +73,12 @@ public final class InspectionService extends InspectionGrpc.InspectionImplBase {
     @Override
     public void inspect(InspectRequest request, StreamObserver<Diagnostics> reply) {
         reply.onNext(diagnostics());
+        reply.onCompleted();
+    }
+
+    @Override
+    public void getBuild(InspectRequest request, StreamObserver<GetBuildResponse> reply) {
+        reply.onNext(GetBuildResponse.newBuilder().setLevel(Level.OF_BUILD.value()).build());
         reply.onCompleted();
     }
 }

@@ -226,10 +226,15 @@ public record ClusterSnapshot(
                 .filter(group -> health(group.leader()) == NodeHealth.ALIVE);
     }
 
-    /// The control planes that keep the cluster level from rising by itself. One is enough. The
-    /// first level is never held, because a new or recovering cluster starts there.
+    /// Whether the control plane has no partitions, and has yet to choose its first level.
+    public boolean isBeginning() {
+        return state.isRecoverable() && !state.level().has(Level.MINIMUM);
+    }
+
+    /// The control planes that keep the cluster level from rising by itself. One is enough. A new
+    /// cluster is not held, and neither is an empty control plane that awaits its recovery.
     public List<String> levelHolders() {
-        return state.level().equals(Level.FIRST) || state.level().has(Level.OF_BUILD)
+        return isBeginning() || state.level().has(Level.OF_BUILD)
                 ? List.of()
                 : observed.controlPlanes().holders();
     }
