@@ -153,7 +153,6 @@ final class Agent implements AutoCloseable {
                         "The leader and this machine disagree about a recovery; see `kvasir machine recover --help`");
                 return false;
             }
-            sightings.addLevel(update.getLevel());
             if (update.hasMembers() && adopt(next)) {
                 confirmed = next.version();
             }

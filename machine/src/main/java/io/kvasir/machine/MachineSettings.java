@@ -311,10 +311,6 @@ public final class MachineSettings {
         return seeds.stream().map(each -> HostAddress.seed(each, port(Port.AGENT))).toList();
     }
 
-    boolean holdsLevel() {
-        return own.flag("hold-level", false);
-    }
-
     TlsFiles customCertificate() {
         return TlsConfig.clientFiles(own);
     }

@@ -2,7 +2,6 @@ package io.kvasir.machine;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.machine.MachineSettings.Port;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.MachineAddresses;
 import io.kvasir.proto.internal.v1.AnnounceRequest;
@@ -132,9 +131,7 @@ final class Presence implements AutoCloseable {
             throw runsElsewhere(Peer.of(known()).address());
         }
         Map<Peer, CallBackResponse> findings = callBackAllPorts(peers);
-        if (isMoving()) {
-            requireLevel();
-        }
+
         if (!findings.isEmpty() && !isReached(findings)) {
             throw new IOException(unreachable(findings));
         }
@@ -208,16 +205,6 @@ final class Presence implements AutoCloseable {
         return new InvalidArgumentException(
                 "%s already runs at %s, so %s is a copy of its directory. To add this machine to the cluster, join it with a token and another --data directory"
                         .formatted(self.getId(), address, directory.path()));
-    }
-
-    /// A machine without peers may have lost its address before it could start to raise the level.
-    private void requireLevel() {
-        if (!sightings.level().has(Level.MOVING_MACHINES)
-                && (sightings.members().current().size() > 1 || settings.holdsLevel())) {
-            throw new InvalidArgumentException(
-                    "a machine can move only at cluster level %s; start it with --host %s, and finish the upgrade of all machines first (docs/OPERATIONS.md#upgrade-and-roll-back)"
-                            .formatted(Level.MOVING_MACHINES, knownHost()));
-        }
     }
 
     private void conclude(Map<Peer, CallBackResponse> findings) {

@@ -1,7 +1,6 @@
 package io.kvasir.machine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.Ages;
 import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
@@ -52,7 +51,7 @@ final class Sightings {
 
     /// The ages of the current members.
     synchronized Ages ages() {
-        Ages.Builder current = Ages.newBuilder().setLevel(ages.getLevel());
+        Ages.Builder current = Ages.newBuilder();
         for (Machine each : members.current()) {
             current.putById(each.getId(), age(each.getId()));
         }
@@ -69,14 +68,5 @@ final class Sightings {
 
     synchronized void addAges(Ages other) {
         other.getByIdMap().forEach(this::addAge);
-        addLevel(other.getLevel());
-    }
-
-    synchronized Level level() {
-        return Level.ofWire(ages.getLevel());
-    }
-
-    synchronized void addLevel(int level) {
-        ages.setLevel(Math.max(ages.getLevel(), level));
     }
 }

@@ -4,7 +4,6 @@ import io.grpc.MethodDescriptor;
 import io.kvasir.chaos.cluster.ClusterWatch;
 import io.kvasir.chaos.cluster.DisposableCluster;
 import io.kvasir.launcher.ServerProcess;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ChangeNodeRequest;
 import io.kvasir.proto.v1.ChangeNodeRequest.Change;
@@ -147,9 +146,7 @@ final class OperatorFaults {
                 node.name(),
                 Duration.ofMillis(random.nextLong(LASTS_MILLIS_MIN, LASTS_MILLIS_MAX)),
                 () -> {
-                    if (!watch.level().has(Level.MAINTENANCE)) {
-                        return "skipped below cluster level " + Level.MAINTENANCE;
-                    }
+
                     // An earlier fault may have left a replica that is still being rebuilt.
                     var _ =
                             healing.await(
@@ -163,10 +160,7 @@ final class OperatorFaults {
                     }
                     return "safe to stop after " + (System.nanoTime() - begun) / 1_000_000 + " ms";
                 },
-                () ->
-                        watch.level().has(Level.MAINTENANCE)
-                                ? sendWithRetries(change(node, Change.END_MAINTENANCE)).getStep()
-                                : "");
+                () -> sendWithRetries(change(node, Change.END_MAINTENANCE)).getStep());
     }
 
     /// @throws IllegalStateException if the node still holds replicas on timeout

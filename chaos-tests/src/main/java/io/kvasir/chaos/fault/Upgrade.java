@@ -55,7 +55,7 @@ public final class Upgrade {
     private final Build before;
     private final Build after = Build.present();
     private final Path work;
-    private Level first = Level.FIRST;
+    private Level first = Level.MINIMUM;
     private String rejection = "no reason reported";
 
     /// @param before the build that all servers run initially
@@ -133,9 +133,7 @@ public final class Upgrade {
 
     private void allBackAndForth() throws InterruptedException, StepFailed {
         changeAll(after);
-        if (first.equals(Level.FIRST)) {
-            return; // It cannot be held.
-        }
+
         lead(cluster.nodes().getFirst());
         if (rises()) {
             step("the level", Duration.ZERO, () -> stayedLow("is held"));

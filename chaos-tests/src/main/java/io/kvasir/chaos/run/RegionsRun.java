@@ -19,7 +19,6 @@ import io.kvasir.chaos.workload.Recorder;
 import io.kvasir.chaos.workload.RegionWorkload;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.launcher.LocalLayout;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
@@ -244,7 +243,7 @@ final class RegionsRun {
                 options.seed(),
                 options.replay(Optional.empty()),
                 first.cluster().backend().name(),
-                options.features(Level.OF_BUILD),
+                options.features(),
                 start,
                 end,
                 judgement,

@@ -6,7 +6,6 @@ import io.kvasir.chaos.fault.FaultKind;
 import io.kvasir.chaos.workload.WorkloadPlan;
 import io.kvasir.launcher.Build;
 import io.kvasir.launcher.LocalLayout;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.testkit.Seed;
 import java.nio.file.Path;
@@ -127,21 +126,14 @@ public record VerifyOptions(
     }
 
     /// The optional features that the run uses, for its report.
-    ///
-    /// @param initial the cluster level when the run creates its tables
-    List<String> features(Level initial) {
+    List<String> features() {
         if (topology.clusters() > 1) {
             return topology.machines()
                     ? List.of("multi-active global tables", "kvasir start", "linked regions")
                     : List.of("multi-active global tables");
         }
         List<String> used = new ArrayList<>(List.of("transactions", "throughput limits", "caches"));
-        if (initial.has(Level.INDEXES)) {
-            used.addAll(List.of("TTL", "secondary indexes", "streams"));
-        }
-        if (initial.has(Level.VECTOR_INDEXES)) {
-            used.add("vector indexes");
-        }
+        used.addAll(List.of("TTL", "secondary indexes", "streams", "vector indexes"));
         if (existing.isEmpty()) {
             used.addAll(List.of("DynamoDB endpoint", "PartiQL"));
         }

@@ -61,7 +61,6 @@ public final class VerifyRun {
     private final Recorder recorder = new Recorder();
     private final Connections connections = new Connections();
     private Optional<AllFeatures> features = Optional.empty();
-    private Level initialLevel = Level.OF_BUILD;
 
     /// @param log receives progress messages
     public VerifyRun(VerifyOptions options, Consumer<String> log) {
@@ -132,11 +131,14 @@ public final class VerifyRun {
             try (var _ = new WaitNotice(log, "a healthy cluster")) {
                 requireHealthy(watch);
             }
-            if (options.upgradeFrom().isPresent() || cluster.isEmpty()) {
-                initialLevel = watch.level();
+            if ((options.upgradeFrom().isPresent() || cluster.isEmpty())
+                    && !watch.level().has(Level.MINIMUM)) {
+                throw new IllegalStateException(
+                        "the cluster is at level %s, and this version needs level %s, that of release %s"
+                                .formatted(watch.level(), Level.MINIMUM, Level.MINIMUM_RELEASE));
             }
             try (var _ = new WaitNotice(log, "the tables and " + plan.items() + " items")) {
-                workload.prepare(initialLevel);
+                workload.prepare();
             }
             features.ifPresent(all -> workload.prepareUsers(all.users()));
             if (options.topology().machines()) {
@@ -213,7 +215,7 @@ public final class VerifyRun {
             driver.ifPresent(faults ->
                     faults.notRun()
                             .forEach((kind, reason) -> log.accept(kind + " not run: " + reason)));
-            log.accept("features: " + String.join(", ", options.features(initialLevel)));
+            log.accept("features: " + String.join(", ", options.features()));
             log.accept("the workload begins at " + Instant.now() + ", seed " + options.seed());
             workload.start();
             if (upgrade.isPresent()) {
@@ -383,7 +385,7 @@ public final class VerifyRun {
                     options.seed(),
                     options.replay(Optional.empty()),
                     cluster.map(own -> own.backend().name()).orElse("a given cluster"),
-                    options.features(initialLevel),
+                    options.features(),
                     start,
                     end,
                     judgement,

@@ -61,7 +61,6 @@ final class IndexClient implements ClientStep {
     private final IndexReads reads;
     private final VectorSearches searches;
     private int steps;
-    private boolean hasVectorIndex;
 
     /// @param client closed with this object
     IndexClient(
@@ -78,13 +77,9 @@ final class IndexClient implements ClientStep {
     }
 
     /// Creates the table and its items. Called before the first fault.
-    void open(boolean withVectorIndex) {
-        hasVectorIndex = withVectorIndex;
-        List<TableIndex> indexes = new ArrayList<>(List.of(SPARSE, LOCAL));
-        if (hasVectorIndex) {
-            indexes.add(VectorSearches.INDEX);
-            recorder.compared(VectorSearches.CHECKER, 0, List.of());
-        }
+    void open() {
+        List<TableIndex> indexes = List.of(SPARSE, LOCAL, VectorSearches.INDEX);
+        recorder.compared(VectorSearches.CHECKER, 0, List.of());
         client.get().createTable(table, SCHEMA, indexes);
         List<CompletableFuture<BatchWriteResult>> loads = new ArrayList<>();
         for (int from = 0; from < ITEMS; from += ITEMS_PER_LOAD) {
@@ -123,7 +118,7 @@ final class IndexClient implements ClientStep {
 
     private void read() {
         AttributeValue collection = collection(random.nextInt(COLLECTIONS));
-        switch (random.nextInt(hasVectorIndex ? 7 : 5)) {
+        switch (random.nextInt(7)) {
             case 0, 1 -> attempt("strong index read", () -> reads.strong(SPARSE, group()));
             case 2 -> attempt("index read", () -> reads.inSession(SPARSE, group()));
             case 3 -> attempt("strong index read", () -> reads.strong(LOCAL, collection));
@@ -289,7 +284,7 @@ final class IndexClient implements ClientStep {
         for (TableIndex index : List.of(SPARSE, LOCAL, LATE)) {
             all &= equality.read(index);
         }
-        for (int group = 0; hasVectorIndex && group < GROUPS; group++) {
+        for (int group = 0; group < GROUPS; group++) {
             search(reader, group(group));
         }
         return all;

@@ -7,7 +7,6 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableAlreadyExistsException;
 import io.kvasir.client.transport.Credentials;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.StreamView;
@@ -80,7 +79,6 @@ public final class Workload implements AutoCloseable {
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
     private final List<ClientStep> optionalSteps = new ArrayList<>();
-    private boolean isLatest;
 
     /// @param endpoints the routers' gRPC addresses
     /// @param dynamoDbEndpoints the routers' DynamoDB addresses; if empty, that API is not used
@@ -166,11 +164,9 @@ public final class Workload implements AutoCloseable {
     }
 
     /// Creates the tables, the accounts and the data set. Called before the first fault.
-    ///
-    /// @param level the initial cluster feature version, which limits the features that are used
-    public void prepare(Level level) throws InterruptedException {
-        isLatest = level.has(Level.INDEXES);
-        int streamed = isLatest ? Math.min(TABLES_WITH_STREAM, tables.size()) : 0;
+    public void prepare() throws InterruptedException {
+
+        int streamed = Math.min(TABLES_WITH_STREAM, tables.size());
         StreamSettings stream = new StreamSettings(StreamView.NEW_AND_OLD_IMAGES);
         for (String table : tables.subList(0, streamed)) {
             create(table, ItemPlace.SCHEMA, Optional.of(stream));
@@ -187,11 +183,11 @@ public final class Workload implements AutoCloseable {
         create(dataTable, ItemPlace.SCHEMA);
         create(cachedTable, CacheClients.SCHEMA);
         cached.open(client.get());
-        if (isLatest) {
-            create(expiringTable, ItemPlace.SCHEMA);
-            expiring.open();
-            indexed.open(level.has(Level.VECTOR_INDEXES));
-        }
+
+        create(expiringTable, ItemPlace.SCHEMA);
+        expiring.open();
+        indexed.open();
+
         bank.open();
         throttled.tables().forEach(table -> create(table, ItemPlace.SCHEMA));
         throttled.open(client.get());
@@ -315,10 +311,9 @@ public final class Workload implements AutoCloseable {
         client.get().deleteTable(documents.table());
         client.get().deleteTable(dataTable);
         client.get().deleteTable(cachedTable);
-        if (isLatest) {
-            client.get().deleteTable(expiringTable);
-            client.get().deleteTable(indexedTable);
-        }
+
+        client.get().deleteTable(expiringTable);
+        client.get().deleteTable(indexedTable);
     }
 
     /// Starts all clients; they run until `stop`.
@@ -357,10 +352,10 @@ public final class Workload implements AutoCloseable {
         for (int i = 0; i < caching.size(); i++) {
             threads.start("caches-" + i, seed.random("cache pauses " + i), caching.get(i));
         }
-        if (isLatest) {
-            threads.start("expiry", seed.random("expiry pauses"), expiring);
-            threads.start("indexes", seed.random("index pauses"), indexed);
-        }
+
+        threads.start("expiry", seed.random("expiry pauses"), expiring);
+        threads.start("indexes", seed.random("index pauses"), indexed);
+
         streams.ifPresent(
                 readers -> threads.start("streams", seed.random("stream pauses"), readers));
         for (int i = 0; i < optionalSteps.size(); i++) {
@@ -509,10 +504,10 @@ public final class Workload implements AutoCloseable {
 
     /// Reads the data that converges only after writes have stopped.
     private void readAtRest(SequencedMap<String, String> unread) throws InterruptedException {
-        if (isLatest && !expiring.readAll()) {
+        if (!expiring.readAll()) {
             unread.put("expiry", "items that expire could not be read at the end");
         }
-        if (isLatest && !indexed.readAll(client.get())) {
+        if (!indexed.readAll(client.get())) {
             unread.put(IndexEquality.CHECKER, "not all indexes could be read at the end");
         }
         if (streams.isPresent() && !streams.get().readAll(client.get())) {

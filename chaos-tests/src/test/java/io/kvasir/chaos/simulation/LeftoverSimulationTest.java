@@ -8,7 +8,6 @@ import io.kvasir.chaos.simulation.cluster.FaultPlan;
 import io.kvasir.chaos.simulation.cluster.ShardReader;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.GlobalKey;
@@ -89,13 +88,12 @@ class LeftoverSimulationTest {
                     .add(1, nodes.cluster::isolate)
                     .add(2, this::elect)
                     .add(1, _ -> dropping = true)
-                    .add(2, _ -> nodes.setLevel(Level.OF_BUILD))
                     .add(3, _ -> nodes.heal());
         }
 
         @Override
         protected void start() {
-            nodes.setLevel(Level.RULES_REPAIR);
+
             StreamRule stream =
                     new StreamRule(
                             ShardReader.STREAM,
@@ -180,18 +178,11 @@ class LeftoverSimulationTest {
         @Override
         protected void afterFault(int step) {
             pause(600);
-            if (!nodes.level().has(Level.PRUNED_TABLES)) {
-                assertThat(nodes.leaders())
-                        .allMatch(leader ->
-                                KEPT.stream()
-                                        .allMatch(table ->
-                                                leader.state().tables().rules(table).isPresent()));
-            }
         }
 
         @Override
         protected void settle() {
-            nodes.setLevel(Level.OF_BUILD);
+
             dropping = true;
             simulation.runFor(TIMEOUT);
             await(

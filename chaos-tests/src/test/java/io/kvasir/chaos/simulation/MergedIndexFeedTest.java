@@ -220,7 +220,7 @@ class MergedIndexFeedTest {
 
     @Test
     void idleIndexGetsTheTtlAttributeOnceTheLevelAllowsIt() {
-        nodes.setLevel(Level.MOVING_MACHINES);
+        nodes.setLevel(Level.MINIMUM);
         projection = IndexProjection.KEYS_ONLY;
         createTable(false);
         setTtl("until", Side.values());

@@ -157,14 +157,18 @@ class ScrubSimulationTest {
     }
 
     @Test
-    void waitsForItsClusterLevel() {
-        nodes.setLevel(new Level(Level.SCRUBS.value() - 1));
+    void proposesNothingBelowTheMinimumLevel() {
         SimulatedScrubs scrubs = filled(Duration.ofMillis(1));
+        nodes.setLevel(new Level(Level.MINIMUM.value() - 1));
+        simulation.runFor(Duration.ofSeconds(1));
         long index = replica("a").state().applied().index();
         simulation.runFor(Duration.ofSeconds(3));
 
         assertThat(replica("a").state().applied().index()).isEqualTo(index);
-        assertThat(scrubs.finished()).isEmpty();
+        nodes.setLevel(Level.MINIMUM);
+        simulation.runFor(Duration.ofSeconds(3));
+        assertThat(replica("a").state().applied().index()).isGreaterThan(index);
+        assertThat(scrubs.finished()).isNotEmpty();
     }
 
     private SimulatedScrubs filled(Duration period) {

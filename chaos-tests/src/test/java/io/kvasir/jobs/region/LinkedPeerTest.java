@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.jobs.Job;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.GroupMember;
 import io.kvasir.proto.internal.v1.GroupMember.Phase;
 import io.kvasir.proto.internal.v1.LinkState;
@@ -26,7 +25,6 @@ class LinkedPeerTest {
                             .addMembers(member("eu", "eu", Phase.ACTIVE))
                             .addMembers(member("us", "us", Phase.ACTIVE))
                             .build(),
-                    Level.OF_BUILD,
                     () -> Instant.ofEpochSecond(1_800_000_000));
     private final LocalPeer user = new LocalPeer(us.region);
 

@@ -3,7 +3,6 @@ package io.kvasir.jobs.region;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.jobs.Job;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.GroupMember.Phase;
 import io.kvasir.proto.internal.v1.LinkState;
 import io.kvasir.proto.internal.v1.ReplicaGroup;
@@ -61,7 +60,6 @@ class PeerErrorsTest {
         ReplicaGroup.Builder group = ReplicaGroup.newBuilder().setId("group");
         group.addMembersBuilder().setId("eu").setRegion("eu").setPhase(Phase.JOINING);
         group.addMembersBuilder().setId("us").setRegion("us").setPhase(Phase.ACTIVE);
-        return new SettingsRegion(
-                name, group.build(), Level.OF_BUILD, () -> Instant.ofEpochSecond(1_800_000_000));
+        return new SettingsRegion(name, group.build(), () -> Instant.ofEpochSecond(1_800_000_000));
     }
 }

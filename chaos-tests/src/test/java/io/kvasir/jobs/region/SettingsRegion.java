@@ -43,7 +43,7 @@ final class SettingsRegion implements ReplicaTables {
     private ClusterState state = ClusterState.EMPTY;
 
     /// @param group its members' ids are the names of their regions
-    SettingsRegion(String name, ReplicaGroup group, Level level, InstantSource clock) {
+    SettingsRegion(String name, ReplicaGroup group, InstantSource clock) {
         this.name = name;
         this.clock = clock;
         this.region =
@@ -54,7 +54,7 @@ final class SettingsRegion implements ReplicaTables {
                         new Jobs(new MemoryJobStore(), clock),
                         null,
                         Duration.ZERO);
-        run(new Command.RaiseLevel(level, new ClusterId(1)));
+        run(new Command.RaiseLevel(Level.OF_BUILD, new ClusterId(1)));
         run(
                 new Command.CreateTable(
                         TABLE,

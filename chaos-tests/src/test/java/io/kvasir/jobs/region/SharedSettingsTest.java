@@ -3,7 +3,6 @@ package io.kvasir.jobs.region;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Limits;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.ChangeStream;
@@ -38,17 +37,14 @@ class SharedSettingsTest {
 
     @BeforeEach
     void start() {
-        start(Level.OF_BUILD);
-    }
 
-    private void start(Level ofAp) {
         ReplicaGroup.Builder group = ReplicaGroup.newBuilder().setId("group");
         for (String name : List.of("ap", "eu", "us")) {
             group.addMembersBuilder().setId(name).setRegion(name).setPhase(Phase.ACTIVE);
         }
-        us = new SettingsRegion("us", group.build(), Level.OF_BUILD, this::tick);
-        eu = new SettingsRegion("eu", group.build(), Level.OF_BUILD, this::tick);
-        ap = new SettingsRegion("ap", group.build(), ofAp, this::tick);
+        us = new SettingsRegion("us", group.build(), this::tick);
+        eu = new SettingsRegion("eu", group.build(), this::tick);
+        ap = new SettingsRegion("ap", group.build(), this::tick);
         regions.clear();
         regions.addAll(List.of(us, eu, ap));
         converge();
@@ -114,21 +110,6 @@ class SharedSettingsTest {
         assertThat(regions)
                 .map(region -> region.table().settings().capacity())
                 .containsOnly(new Capacity.Provisioned(2, 2));
-    }
-
-    @Test
-    void regionBelowTheLevelStoresNoTimesAndStillSharesItsChanges() {
-        start(Level.GLOBAL_TABLES);
-        ap.change(provisioned(3, 4));
-        ap.change(index("one", "a", "S", provisioned(1, 2)));
-        assertThat(ap.table().managed().replication().orElseThrow().changedMs()).isEmpty();
-        List<Object> expected = settings(ap);
-        converge();
-        assertThat(regions).map(SharedSettingsTest::settings).containsOnly(expected);
-
-        ap.change(deletion("one"));
-        converge();
-        assertThat(us.table().indexes()).isEmpty();
     }
 
     @ParameterizedTest

@@ -196,12 +196,6 @@ public final class Jobs {
         return level.get().has(needed);
     }
 
-    /// Whether idle tables may share their leases and cuts. Older routers would report them as
-    /// stalled.
-    public boolean allowsIdleTables() {
-        return supports(Level.IDLE_TABLES);
-    }
-
     /// See [JobStore#upcoming]. Reads only the jobs that have changed.
     public Map<Job.Key, Job> upcoming() {
         return store.upcoming(clock.instant());

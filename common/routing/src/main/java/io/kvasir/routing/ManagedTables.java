@@ -2,7 +2,6 @@ package io.kvasir.routing;
 
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
@@ -32,7 +31,6 @@ import java.util.Optional;
 /// table, and throw `RequestFailedException`.
 public final class ManagedTables {
     private final RoutingCore core;
-    private volatile boolean hasLevel;
 
     public ManagedTables(RoutingCore core) {
         this.core = core;
@@ -83,15 +81,6 @@ public final class ManagedTables {
             return MarkStateResponse.newBuilder()
                     .setHistory(archived.getHistory() + (archived.getMarkersCount() > 0 ? 1 : 0))
                     .build();
-        }
-    }
-
-    /// Fails with INVALID_ARGUMENT until all servers support backups and global tables.
-    public void requireLevel(Caller caller) {
-        if (!hasLevel) {
-            // The control plane checks the level before it looks for the table.
-            find(new TableName("kvasir.level"), caller);
-            hasLevel = true;
         }
     }
 
@@ -179,21 +168,11 @@ public final class ManagedTables {
 
     private <Q> Table call(
             MethodDescriptor<Q, TableResponse> method, Q request, boolean write, Caller caller) {
-        try {
-            // Reads bypass the catalog: a late response would replace a newer table in its cache.
-            var reply =
-                    write
-                            ? core.catalog().call(method, request, caller.deadline())
-                            : core.controlPlane().call(method, request, false, caller.deadline());
-            return ClusterCodec.fromWire(DataPlane.await(reply).getTable());
-        } catch (RequestFailedException e) {
-            throw e.code() == ErrorCode.UNSUPPORTED
-                    ? new RequestFailedException(
-                            ErrorCode.INVALID_ARGUMENT,
-                            "Backups and global tables require cluster level "
-                                    + Level.CHANGE_LOG
-                                    + "; `kvasir cluster status` names the servers to upgrade")
-                    : e;
-        }
+        // Reads bypass the catalog: a late response would replace a newer table in its cache.
+        var reply =
+                write
+                        ? core.catalog().call(method, request, caller.deadline())
+                        : core.controlPlane().call(method, request, false, caller.deadline());
+        return ClusterCodec.fromWire(DataPlane.await(reply).getTable());
     }
 }

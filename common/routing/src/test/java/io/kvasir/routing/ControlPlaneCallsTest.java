@@ -4,22 +4,14 @@ import static io.kvasir.routing.RoutingCoreFixture.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
-import io.kvasir.model.table.Table;
-import io.kvasir.model.table.TableName;
-import io.kvasir.model.table.TableSettings;
-import io.kvasir.model.table.ThroughputSettings;
-import io.kvasir.model.table.WarmThroughput;
 import io.kvasir.proto.v1.DescribeTableRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.testkit.cluster.FakeCluster;
 import io.kvasir.testkit.cluster.FakeControlPlane;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,39 +61,6 @@ class ControlPlaneCallsTest {
                                 assertThat(rejected.code())
                                         .isEqualTo(ErrorCode.PRECONDITION_FAILED));
         assertThat(leader.describes() + other.describes()).isEqualTo(1);
-    }
-
-    @Test
-    void sendsNoSettingThatTheLeaderWouldIgnore() {
-        TableName warm = new TableName("warm");
-        TableSettings settings =
-                TableSettings.DEFAULT.withThroughput(
-                        ThroughputSettings.DEFAULT.with(WarmThroughput.ON_DEMAND));
-        Supplier<Table> create =
-                () ->
-                        DataPlane.await(
-                                core.tables()
-                                        .create(
-                                                warm,
-                                                FakeCluster.TABLE.keySchema(),
-                                                List.of(),
-                                                settings,
-                                                Optional.empty(),
-                                                within(30_000)));
-        leader.runBuild(Level.STREAMS);
-        other.runBuild(Level.STREAMS);
-
-        assertThatThrownBy(create::get)
-                .isInstanceOf(RequestFailedException.class)
-                .hasMessageContaining("supports only level 5");
-        assertThatThrownBy(() -> DataPlane.await(core.tables().describe(warm, within(30_000))))
-                .isInstanceOfSatisfying(
-                        RequestFailedException.class,
-                        e -> assertThat(e.code()).isEqualTo(ErrorCode.TABLE_NOT_FOUND));
-
-        leader.runBuild(Level.OF_BUILD);
-        other.runBuild(Level.OF_BUILD);
-        assertThat(create.get().name()).isEqualTo(warm);
     }
 
     /// Sends the request as a write. A read would move on to `other` after a slow attempt.

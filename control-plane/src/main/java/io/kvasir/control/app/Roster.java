@@ -82,7 +82,6 @@ record Roster(
         if (without(id).size() < voters.size() && !down.contains(id)) {
             return members();
         }
-        requireUpgraded();
         require(down.isEmpty(), "a new voter raises the quorum; first start or remove " + down);
         require(voters.size() < MEMBERS_MAX, "the limit is " + MEMBERS_MAX + " control planes");
         List<Peer> found = waiting().filter(each -> each.id().equals(id)).toList();
@@ -99,7 +98,6 @@ record Roster(
         require(rest.size() < voters.size(), id + " is not among the voters " + entries());
         require(!rest.isEmpty(), id + " is the only control plane");
         require(2 * down.size() < rest.size(), "that would lose the quorum; down: " + down);
-        requireUpgraded();
         return rest;
     }
 
@@ -208,15 +206,6 @@ record Roster(
 
     private static String id(Member member) {
         return member.replica().node().value();
-    }
-
-    /// Rejects a change of voters while a control plane with an older build runs. If that became
-    /// the leader, it would add a removed member again, and could not reach an added one.
-    private void requireUpgraded() {
-        for (IdentifyResponse each : running.values()) {
-            boolean follows = Level.ofWire(each.getLevel()).has(Level.VOTER_CHANGES);
-            require(follows, each.getId() + " runs an older build; upgrade or stop it first");
-        }
     }
 
     private static void require(boolean condition, String otherwise) {

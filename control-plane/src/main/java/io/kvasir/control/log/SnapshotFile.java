@@ -4,7 +4,6 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.kvasir.control.state.StateCodec;
 import io.kvasir.files.DurableFiles;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.replication.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,8 +18,8 @@ final class SnapshotFile implements SnapshotStore {
     static final int MAGIC = 0x4B564353;
     private static final int FIRST_FORMAT = 1;
 
-    /// Written once the cluster is above the first level. A build that predates levels rejects this
-    /// format instead of silently dropping state that it does not know.
+    /// The same content as the first format. A build that predates levels rejects this format
+    /// instead of silently dropping state that it does not know.
     private static final int FORMAT = 2;
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
@@ -65,7 +64,7 @@ final class SnapshotFile implements SnapshotStore {
         byte[] state = StateCodec.snapshot(applied.state());
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + state.length + Long.BYTES);
         bytes.putInt(MAGIC)
-                .putInt(applied.state().level().equals(Level.FIRST) ? FIRST_FORMAT : FORMAT)
+                .putInt(FORMAT)
                 .putLong(applied.position().term())
                 .putLong(applied.position().index())
                 .put(state);

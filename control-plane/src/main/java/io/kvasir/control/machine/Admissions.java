@@ -105,10 +105,7 @@ public final class Admissions {
         require(
                 Level.ofWire(request.getLevel()).has(level),
                 "the cluster needs level " + level + "; upgrade this machine");
-        require(
-                !address.getHost().contains(":") || level.has(Level.MOVING_MACHINES),
-                "an IPv6 host needs cluster level %s; finish the upgrade first"
-                        .formatted(Level.MOVING_MACHINES));
+
         require(
                 address.getHost().matches(HOST)
                         && IntStream.of(
@@ -149,7 +146,6 @@ public final class Admissions {
         Registry registry = fleet.registry();
         return registry.machine(id)
                 .filter(each -> MachineAddresses.isNewer(location, each.getLocation()))
-                .filter(_ -> fleet.snapshot().state().level().has(Level.MOVING_MACHINES))
                 .map(each -> registry.with(each.toBuilder().setLocation(location)))
                 .orElse(registry);
     }

@@ -3,7 +3,6 @@ package io.kvasir.control.machine;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.RequestFailure;
@@ -31,9 +30,7 @@ public final class JoinCallBacks {
     ///
     /// @throws RequestFailedException if a port does not lead to the joiner
     public void require(AdmitRequest request) {
-        if (!Level.ofWire(request.getLevel()).has(Level.MOVING_MACHINES)) {
-            return;
-        }
+
         MachineAddress at = request.getAddress();
         List<Integer> ports =
                 List.of(

@@ -2,7 +2,6 @@ package io.kvasir.control.machine;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.control.state.Registry;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.MachineAddresses;
@@ -27,7 +26,7 @@ public final class ListedAdmissions {
     public static Registry accepting(Fleet fleet, AcceptJoinSecretRequest request) {
         JoinSecret secret = JoinSecret.parse(request.getSecret().toStringUtf8());
         ListedMachines next = new SharedConfiguration(secret, request.getAddressesList()).stored();
-        fleet.snapshot().state().requireLevel(Level.JOIN_SECRET, "join secrets");
+
         ListedMachines present = fleet.registry().members().getListed();
         if (present.getKeysList().contains(secret.fingerprint())
                 && !present.getSecret().equals(secret.text())
@@ -57,7 +56,7 @@ public final class ListedAdmissions {
         if (!fleet.registry().members().getListed().getAddressesList().contains(address)) {
             throw rejected("the join secret admits only the listed addresses");
         }
-        fleet.snapshot().state().requireLevel(Level.JOIN_SECRET, "join secrets");
+
         Registry vacated =
                 fleet.machines(Fleet::isMember).stream()
                         .filter(each ->

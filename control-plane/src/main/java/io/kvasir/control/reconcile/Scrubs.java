@@ -3,11 +3,8 @@ package io.kvasir.control.reconcile;
 import io.kvasir.control.observed.GroupReport;
 import io.kvasir.control.observed.NodeHealth;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
-import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.ScrubOrder;
@@ -76,11 +73,7 @@ public final class Scrubs {
     /// @param wanted empty for all partitions
     public synchronized ScrubPartitionsResponse request(
             ClusterSnapshot snapshot, List<Long> wanted) {
-        if (!snapshot.state().level().has(Level.SCRUBS)) {
-            throw new RequestFailedException(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "scrubs need cluster level " + Level.SCRUBS + "; upgrade all servers first");
-        }
+
         List<Long> ids = wanted.isEmpty() ? ids(snapshot).toList() : wanted;
         for (long id : ids) {
             if (snapshot.state().partition(new PartitionId(id)).isEmpty()) {

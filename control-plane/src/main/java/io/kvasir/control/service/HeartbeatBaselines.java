@@ -2,7 +2,6 @@ package io.kvasir.control.service;
 
 import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.state.ClusterState;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import java.util.List;
@@ -53,15 +52,13 @@ public final class HeartbeatBaselines {
         return ofNode(request).filter(known -> known.id == request.getBaseline());
     }
 
-    /// Makes a report its node's baseline, and returns its id. While an older control plane could
-    /// become the leader, this returns 0, so that the node keeps sending complete reports. That
-    /// leader would mistake a delta for a complete report.
+    /// Makes a report its node's baseline, and returns its id.
     long acknowledge(HeartbeatRequest request, NodeReport report, ClusterState state) {
         Baseline latest = new Baseline(ids.incrementAndGet(), report);
         byNode.put(report.node().id(), Stream.concat(Stream.of(latest), named(request)).toList());
         if (byNode.size() > state.nodes().size()) {
             byNode.keySet().retainAll(state.nodes().keySet());
         }
-        return state.level().has(Level.HEARTBEAT_DELTAS) ? latest.id : 0;
+        return latest.id;
     }
 }

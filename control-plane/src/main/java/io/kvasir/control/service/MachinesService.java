@@ -16,7 +16,6 @@ import io.kvasir.control.machine.TokenCreators;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Registry;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.AdmitRequest;
@@ -116,8 +115,7 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
                 users(),
                 secret,
                 request.getValidSeconds(),
-                Optional.of(request.getCreator())
-                        .filter(_ -> now.snapshot().state().level().has(Level.TOKEN_CREATORS)),
+                Optional.of(request.getCreator()),
                 time(now));
     }
 

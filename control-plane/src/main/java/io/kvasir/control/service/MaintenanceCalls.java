@@ -7,7 +7,6 @@ import io.kvasir.control.operation.ClusterOperation;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.Command;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -37,7 +36,7 @@ record MaintenanceCalls(
         gate.passReadBarrier();
         ClusterSnapshot snapshot = cluster.snapshot();
         if (millis > 0) {
-            snapshot.state().requireLevel(Level.MAINTENANCE, "maintenance commands");
+
             Optional<StopDanger> danger = StopDanger.of(snapshot, node);
             if (danger.isPresent() && snapshot.maintenanceEnd(node).isEmpty()) {
                 // A new leader may see a danger only because some nodes have not reported to it

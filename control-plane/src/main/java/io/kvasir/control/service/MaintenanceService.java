@@ -183,7 +183,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                             .formatted(now, max, factor));
         }
         if (factor > now) {
-            snapshot.state().requireLevel(Level.MAINTENANCE, "changes of the replication factor");
+
             int nodes = snapshot.placeableNodes().size();
             if (nodes < factor) {
                 boolean isNew =

@@ -7,7 +7,6 @@ import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.History;
-import io.kvasir.control.state.ManagedChanges;
 import io.kvasir.control.state.TableEntry;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
@@ -116,7 +115,6 @@ final class ManagedTablesService extends ManagedTablesGrpc.ManagedTablesImplBase
                 reply,
                 () -> {
                     gate.passReadBarrier();
-                    ManagedChanges.requireLevel(state.get());
                     return state.get()
                             .table(new TableName(request.getTable()))
                             .orElseThrow(() ->

@@ -202,10 +202,8 @@ final class NodeReports {
                         .setVersion(snapshot.state().version())
                         .setUnderReplicated(underReplicated)
                         .setLevel(snapshot.state().level().value())
-                        .setCluster(snapshot.state().id().map(ClusterId::value).orElse(0L));
-        if (snapshot.state().level().has(Level.MAINTENANCE)) {
-            wire.setReplicationFactor(snapshot.state().replicationFactor());
-        }
+                        .setCluster(snapshot.state().id().map(ClusterId::value).orElse(0L))
+                        .setReplicationFactor(snapshot.state().replicationFactor());
         ClusterTime.of(snapshot)
                 .ifPresent(now -> wire.setNowMs(now.ms()).setNowLagMsMax(now.lagMsMax()));
         for (ReplicaReport replica : report.replicas()) {

@@ -19,7 +19,6 @@ import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.Reply;
 import io.kvasir.control.state.SplitEntry;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
@@ -206,15 +205,7 @@ public final class OperatorCalls {
                     ErrorCode.PRECONDITION_FAILED,
                     "node " + to.id() + " has too little free disk for a replica of " + entry.id());
         }
-        if (overview.needsUpgradeFor(to.id(), entry)) {
-            throw new RequestFailedException(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "node "
-                            + to.id()
-                            + " runs a build below level "
-                            + Level.TOMBSTONES
-                            + ", which cannot safely take back a partition; upgrade it first");
-        }
+
         if (!overview.mayReceive(to.id(), entry)) {
             throw new RequestFailedException(
                     RequestFailure.of(

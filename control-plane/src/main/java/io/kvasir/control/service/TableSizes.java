@@ -2,7 +2,6 @@ package io.kvasir.control.service;
 
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.LiveCluster;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
@@ -79,16 +78,14 @@ public final class TableSizes {
         return now.or(() -> Optional.ofNullable(responded.get(part)));
     }
 
-    /// Waits briefly for missing sizes, unless the cluster level is too low for item counts.
+    /// Waits briefly for missing sizes.
     Table awaited(Table table) throws InterruptedException {
         long end =
                 cluster.nowNanos()
                         + TimeUnit.MILLISECONDS.toNanos(CallTimeouts.millis(TIMEOUT_MILLIS));
         Table sized = of(table);
-        while (!isKnown(sized)
-                && cluster.snapshot().state().level().has(Level.TABLE_COUNTS)
-                && cluster.isLeading()
-                && cluster.nowNanos() - end < 0) {
+        while (!isKnown(sized) && cluster.isLeading() && cluster.nowNanos() - end < 0) {
+
             Thread.sleep(PAUSE);
             sized = of(table);
         }

@@ -5,7 +5,6 @@ import io.kvasir.control.placement.plan.Overview;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.PartitionEntry;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.ErrorCode;
@@ -38,7 +37,7 @@ final class ZoneCalls {
     }
 
     static Command setLeaderZone(ClusterSnapshot snapshot, String zone) {
-        snapshot.state().requireLevel(Level.GLOBAL_TABLES, "Changes of the leader zone");
+
         List<String> known =
                 snapshot.state().nodes().values().stream()
                         .filter(snapshot.zones()::admits)

@@ -5,7 +5,6 @@ import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
@@ -114,21 +113,7 @@ public final class ClusterState {
         return level().has(Level.MINIMUM) ? level() : Level.MINIMUM;
     }
 
-    /// @param features the plural subject of the error message
-    /// @throws InvalidArgumentException if the cluster is below the level
-    public void requireLevel(Level needed, String features) {
-        if (!level().has(needed)) {
-            throw new InvalidArgumentException(
-                    features
-                            + " require cluster level "
-                            + needed
-                            + ", but the cluster is at level "
-                            + level()
-                            + "; `kvasir cluster status` names the servers to upgrade");
-        }
-    }
-
-    /// Empty before [Level#CLUSTER_IDENTITY].
+    /// Empty until the level has first risen.
     public Optional<ClusterId> id() {
         return mark().map(ClusterMark::id);
     }

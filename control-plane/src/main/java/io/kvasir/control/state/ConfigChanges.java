@@ -1,8 +1,6 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ChangeConfigRequest;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import java.util.List;
@@ -19,18 +17,7 @@ final class ConfigChanges {
             return Evaluator.rejected(
                     ErrorCode.UNAVAILABLE, "the cluster has not formed yet, or is being recovered");
         }
-        try {
-            state.requireLevel(Level.CLUSTER_CONFIG, "Users and settings in the cluster");
-            if (change.request().getSettings().containsValues("backup-schedule")) {
-                state.requireLevel(Level.BACKUP_SCHEDULES, "Backup schedules");
-            }
-            if (change.request().hasSecrets()) {
-                state.requireLevel(Level.CLUSTER_SECRETS, "Secrets in the cluster");
-            }
-        } catch (InvalidArgumentException e) {
-            return Evaluator.rejected(
-                    ErrorCode.PRECONDITION_FAILED, String.valueOf(e.getMessage()));
-        }
+
         ChangeConfigRequest request = change.request();
         HeldConfig held = state.config();
         ConfigDocument next =
@@ -68,10 +55,9 @@ final class ConfigChanges {
     }
 
     static Evaluation restore(ClusterState state, Command.RestoreConfig restore) {
-        if (!state.id().equals(Optional.of(restore.cluster()))
-                || !state.level().has(Level.CLUSTER_CONFIG)) {
+        if (!state.id().equals(Optional.of(restore.cluster()))) {
             return Evaluator.rejected(
-                    ErrorCode.PRECONDITION_FAILED, "the copy belongs to another cluster or level");
+                    ErrorCode.PRECONDITION_FAILED, "the copy belongs to another cluster");
         }
         HeldConfig held = state.config();
         HeldConfig copy = restore.copy();
@@ -80,8 +66,7 @@ final class ConfigChanges {
                 held.misses(held.settings(), copy.settings().getVersion())
                         ? copy.settings()
                         : UNCHANGED,
-                state.level().has(Level.CLUSTER_SECRETS)
-                                && held.misses(held.secrets(), copy.secrets().getVersion())
+                held.misses(held.secrets(), copy.secrets().getVersion())
                         ? copy.secrets()
                         : UNCHANGED);
     }

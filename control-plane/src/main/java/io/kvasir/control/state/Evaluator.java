@@ -128,13 +128,11 @@ public final class Evaluator {
             TableEntry entry =
                     TtlChanges.applied(
                             new TableEntry(table, create.token()), settings, create.settings());
-            TtlChanges.requireLevel(state, entry);
-            IndexChanges.Changed made = IndexChanges.made(state, counters, entry, create.indexes());
-            TableEntry streaming =
-                    StreamChanges.made(state, made.entry(), create.stream(), create.at());
-            ThroughputChanges.check(state, streaming.table());
+            IndexChanges.Changed made = IndexChanges.made(counters, entry, create.indexes());
+            TableEntry streaming = StreamChanges.made(made.entry(), create.stream(), create.at());
+            ThroughputChanges.check(streaming.table());
             PolicyChanges.check(state, streaming.table());
-            TableEntry managed = ManagedChanges.made(state, streaming, create.managed());
+            TableEntry managed = ManagedChanges.made(streaming, create.managed());
             return new Evaluation(
                     List.of(new CountersPut(made.counters()), new TablePut(managed)),
                     new Reply.OfTable(managed.table()));
@@ -202,7 +200,7 @@ public final class Evaluator {
                                 entry,
                                 ThroughputChanges.keepingScaledUnits(entry.table(), update),
                                 update.at(),
-                                each -> ManagedChanges.updated(state, each, update)))
+                                each -> ManagedChanges.updated(each, update)))
                 .orElseGet(() -> notFound(update.name()));
     }
 
@@ -253,14 +251,12 @@ public final class Evaluator {
         }
         TableSettings settings = change.appliedTo(entry.table().settings());
         TableEntry expiring = TtlChanges.applied(entry, change, settings);
-        TtlChanges.requireLevel(state, expiring);
         IndexChanges.Changed changed = IndexChanges.applied(state, expiring, change.indexes());
-        TableEntry streaming = StreamChanges.applied(state, changed.entry(), change.stream(), at);
-        TableEntry tagged = StreamChanges.tagged(state, streaming, change.streamTags());
+        TableEntry streaming = StreamChanges.applied(changed.entry(), change.stream(), at);
+        TableEntry tagged = StreamChanges.tagged(streaming, change.streamTags());
         TableEntry guarded = PolicyChanges.applied(state, tagged, change.resourcePolicy());
         return new IndexChanges.Changed(
-                ThroughputChanges.applied(state, entry.table(), guarded, change, at),
-                changed.counters());
+                ThroughputChanges.applied(entry.table(), guarded, change, at), changed.counters());
     }
 
     private static Optional<TableEntry> beingChanged(

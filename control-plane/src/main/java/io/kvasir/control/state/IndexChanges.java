@@ -1,6 +1,5 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -24,13 +23,12 @@ final class IndexChanges {
     /// rules.
     ///
     /// @throws InvalidArgumentException if an index is invalid
-    static Changed made(
-            ClusterState state, Counters counters, TableEntry entry, List<Index> wanted) {
+    static Changed made(Counters counters, TableEntry entry, List<Index> wanted) {
         Changed changed = new Changed(entry, counters);
         if (wanted.isEmpty()) {
             return changed;
         }
-        state.requireLevel(Level.INDEXES, "Secondary indexes");
+
         for (Index index : wanted) {
             changed = with(changed, index);
         }
@@ -46,7 +44,7 @@ final class IndexChanges {
         if (changes.isEmpty()) {
             return changed;
         }
-        state.requireLevel(Level.INDEXES, "Secondary indexes");
+
         if (entry.table().state() == Table.State.CREATING
                 && entry.table().managed().rulesVersion() != 0) {
             // An index that is added while the table is CREATING would not be backfilled, although

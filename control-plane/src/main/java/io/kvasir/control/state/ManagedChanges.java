@@ -1,6 +1,5 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -30,16 +29,11 @@ public final class ManagedChanges {
 
     private ManagedChanges() {}
 
-    public static void requireLevel(ClusterState state) {
-        state.requireLevel(Level.CHANGE_LOG, "Backups and global tables");
-    }
-
     /// Sets the state of a new table, which is CREATING until its fill has ended.
-    static TableEntry made(ClusterState state, TableEntry entry, ManagedState wanted) {
+    static TableEntry made(TableEntry entry, ManagedState wanted) {
         if (wanted.equals(ManagedState.NONE)) {
             return entry;
         }
-        requireLevel(state);
         ManagedState unapplied =
                 wanted.replication()
                         .map(each -> wanted.withReplication(each.withAppliedRevision(0)))
@@ -49,7 +43,6 @@ public final class ManagedChanges {
 
     static TableEntry applied(
             ClusterState state, TableEntry entry, ManagedChange change, Instant at) {
-        requireLevel(state);
         Table table = entry.table();
         ManagedState now = table.managed();
         if (entry.isDeleted()
@@ -93,7 +86,7 @@ public final class ManagedChanges {
     /// Records that a user has changed settings that a global table shares between its regions.
     /// This raises the revision, so that a router which has not yet seen the change cannot
     /// overwrite it with an earlier change from another region.
-    static TableEntry updated(ClusterState state, TableEntry entry, Command.UpdateTable update) {
+    static TableEntry updated(TableEntry entry, Command.UpdateTable update) {
         ManagedState now = entry.table().managed();
         List<String> names = SharedSettingNames.of(update.change());
         if (names.isEmpty() || !now.isReplicated()) {
@@ -101,11 +94,10 @@ public final class ManagedChanges {
         }
         Replication stored = now.replication().orElseThrow();
         SortedMap<String, Long> times = new TreeMap<>(stored.changedMs());
-        if (state.level().has(Level.SETTING_TIMES)) {
-            for (String name : names) {
-                if (times.size() < SETTING_TIMES_MAX || times.containsKey(name)) {
-                    times.put(name, update.at().toEpochMilli());
-                }
+
+        for (String name : names) {
+            if (times.size() < SETTING_TIMES_MAX || times.containsKey(name)) {
+                times.put(name, update.at().toEpochMilli());
             }
         }
         return with(entry, now.withReplication(stored.afterChange(times)));

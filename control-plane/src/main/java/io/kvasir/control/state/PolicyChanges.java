@@ -1,6 +1,5 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.ChangeStream;
@@ -27,13 +26,13 @@ final class PolicyChanges {
         return entry.with(changed);
     }
 
-    /// Throws if the cluster's level or size limit does not allow the table's policies.
+    /// Throws if the cluster's size limit does not allow the table's policies.
     static void check(ClusterState state, Table table) {
         long bytes = policyBytes(table);
         if (bytes == 0) {
             return;
         }
-        state.requireLevel(Level.RESOURCE_POLICIES, "Resource policies");
+
         bytes += state.catalog().policyBytes();
         bytes -= state.table(table.name()).map(old -> policyBytes(old.table())).orElse(0L);
         if (bytes > CLUSTER_BYTES_MAX) {

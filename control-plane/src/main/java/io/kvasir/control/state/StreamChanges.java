@@ -1,6 +1,5 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -22,32 +21,23 @@ final class StreamChanges {
 
     /// Adds the stream of a new table, which becomes active once all partitions have applied its
     /// rules, so that no change is missed.
-    ///
-    /// @throws InvalidArgumentException if some servers do not support streams yet
-    static TableEntry made(
-            ClusterState state, TableEntry entry, Optional<StreamSettings> wanted, Instant at) {
-        return wanted.map(
-                        settings -> {
-                            state.requireLevel(Level.STREAMS, "Streams");
-                            return withNewStream(
-                                    entry.with(entry.table().in(Table.State.CREATING)),
-                                    settings,
-                                    at);
-                        })
+    static TableEntry made(TableEntry entry, Optional<StreamSettings> wanted, Instant at) {
+        return wanted.map(settings ->
+                        withNewStream(
+                                entry.with(entry.table().in(Table.State.CREATING)), settings, at))
                 .orElse(entry);
     }
 
     /// @throws InvalidArgumentException if the table's streams do not allow the change
     /// @throws RequestFailedException if too many ended streams are still readable
-    static TableEntry applied(
-            ClusterState state, TableEntry entry, Optional<StreamChange> change, Instant at) {
+    static TableEntry applied(TableEntry entry, Optional<StreamChange> change, Instant at) {
         if (change.isEmpty()
                 || entry.table().stream()
                         .filter(last -> last.isCompleting(change.get()))
                         .isPresent()) {
             return entry;
         }
-        state.requireLevel(Level.STREAMS, "Streams");
+
         Optional<ChangeStream> present =
                 entry.table().stream().filter(stream -> stream.state().isOn());
         return switch (change.get()) {
@@ -77,12 +67,11 @@ final class StreamChanges {
     /// Tags stay in the control plane, so they need no new table rules.
     ///
     /// @throws InvalidArgumentException if the change is not allowed
-    static TableEntry tagged(
-            ClusterState state, TableEntry entry, Optional<StreamTagChange> change) {
+    static TableEntry tagged(TableEntry entry, Optional<StreamTagChange> change) {
         if (change.isEmpty()) {
             return entry;
         }
-        state.requireLevel(Level.STREAM_TAGS, "Stream tags");
+
         return entry.with(change.get().appliedTo(entry.table()));
     }
 

@@ -1,6 +1,5 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.Index;
@@ -27,8 +26,7 @@ final class ThroughputChanges {
     /// @param before the table before the request
     /// @param entry the table with all other parts of the request applied
     /// @throws InvalidArgumentException if the result is invalid
-    static TableEntry applied(
-            ClusterState state, Table before, TableEntry entry, TableChange change, Instant at) {
+    static TableEntry applied(Table before, TableEntry entry, TableChange change, Instant at) {
         TableEntry changed = entry;
         for (ThroughputChange each : change.throughput()) {
             if (each.index().isPresent()) {
@@ -38,15 +36,8 @@ final class ThroughputChanges {
                                 changed, index.with(each.appliedTo(index.throughput())));
             }
         }
-        check(state, changed.table());
-        return state.level().has(Level.THROUGHPUT_SETTINGS)
-                ? changed.with(
-                        changed.table()
-                                .changedFrom(
-                                        before,
-                                        at.truncatedTo(ChronoUnit.MILLIS),
-                                        state.level().has(Level.WARM_PEAKS)))
-                : changed;
+        check(changed.table());
+        return changed.with(changed.table().changedFrom(before, at.truncatedTo(ChronoUnit.MILLIS)));
     }
 
     /// Returns the change of an update, plus the capacity that a table or index keeps when its auto
@@ -96,40 +87,31 @@ final class ThroughputChanges {
         return Optional.of(kept).filter(units -> !units.equals(stored));
     }
 
-    /// @throws InvalidArgumentException if a setting does not fit the table or the cluster's level
-    static void check(ClusterState state, Table table) {
-        check(
-                state,
-                "table " + table.name(),
-                table.settings().throughput(),
-                table.settings().capacity());
+    /// @throws InvalidArgumentException if a setting does not fit the table
+    static void check(Table table) {
+        check("table " + table.name(), table.settings().throughput(), table.settings().capacity());
         for (Index index : table.indexes()) {
             if (!index.isGlobal() && !index.throughput().equals(ThroughputSettings.DEFAULT)) {
                 throw new InvalidArgumentException(
                         "local index " + index.name() + " cannot have throughput settings");
             }
-            check(state, "index " + index.name(), index.throughput(), index.capacity());
+            check("index " + index.name(), index.throughput(), index.capacity());
             if (index.isVector() && index.state() != Index.State.DELETING) {
-                checkVector(state, table, index);
+                checkVector(table, index);
             }
         }
     }
 
-    private static void check(
-            ClusterState state, String subject, ThroughputSettings settings, Capacity capacity) {
-        if (!settings.equals(ThroughputSettings.DEFAULT)) {
-            state.requireLevel(
-                    Level.THROUGHPUT_SETTINGS,
-                    "Warm throughput, auto scaling and Contributor Insights");
-        }
+    private static void check(String subject, ThroughputSettings settings, Capacity capacity) {
+
         if (settings.hasAutoScaling() && capacity instanceof Capacity.OnDemand) {
             throw new InvalidArgumentException(
                     "auto scaling requires provisioned capacity, but " + subject + " is on demand");
         }
     }
 
-    private static void checkVector(ClusterState state, Table table, Index index) {
-        state.requireLevel(Level.VECTOR_INDEXES, "Vector indexes");
+    private static void checkVector(Table table, Index index) {
+
         if (table.settings().capacity() instanceof Capacity.Provisioned
                 || index.capacity() instanceof Capacity.Provisioned) {
             throw new InvalidArgumentException(

@@ -1,7 +1,5 @@
 package io.kvasir.control.state;
 
-import io.kvasir.model.cluster.Level;
-import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableSettings;
@@ -28,17 +26,5 @@ final class TtlChanges {
             return changed.withTtlStatus(TtlStatus.ENABLING, entry.expirySince());
         }
         return wasOn && !isOn ? changed.withTtlStatus(TtlStatus.DISABLING, 0) : changed;
-    }
-
-    /// @throws InvalidArgumentException if some servers do not support TTL yet
-    static void requireLevel(ClusterState state, TableEntry entry) {
-        if (entry.table().expiry().isOn() && !state.level().has(Level.TABLE_RULES)) {
-            throw new InvalidArgumentException(
-                    "time_to_live_attribute requires cluster level "
-                            + Level.TABLE_RULES
-                            + ", but the cluster is at level "
-                            + state.level()
-                            + "; `kvasir cluster status` names the servers to upgrade");
-        }
     }
 }

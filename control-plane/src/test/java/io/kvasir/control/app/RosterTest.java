@@ -28,7 +28,7 @@ class RosterTest {
     private static final ClusterState STATE =
             Evaluator.evaluate(
                             ClusterState.EMPTY,
-                            new Command.RaiseLevel(Level.VECTOR_INDEXES, new ClusterId(CLUSTER)))
+                            new Command.RaiseLevel(Level.MINIMUM, new ClusterId(CLUSTER)))
                     .after(ClusterState.EMPTY);
 
     private final Map<String, IdentifyResponse.Builder> running = new TreeMap<>();
@@ -103,17 +103,6 @@ class RosterTest {
         assertThatThrownBy(() -> voters("a").adding("d")).hasMessageContaining("must agree");
         run("abcdefgh", "abcdefg");
         assertThatThrownBy(() -> voters("abcdefg").adding("h")).hasMessageContaining("limit is 7");
-    }
-
-    @Test
-    void anOlderBuildBlocksCommandsButIsNoProblem() {
-        run("abc", "abc");
-        self("b").setLevel(Level.VECTOR_INDEXES.value()).clearPeers();
-
-        assertThat(voters("abc").problems()).isEmpty();
-        assertThatThrownBy(() -> voters("abc").removing("c"))
-                .hasMessageContaining("b runs an older");
-        assertThatThrownBy(() -> voters("ab").adding("c")).hasMessageContaining("b runs an older");
     }
 
     @Test

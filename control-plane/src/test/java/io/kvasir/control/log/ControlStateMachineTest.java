@@ -130,8 +130,7 @@ class ControlStateMachineTest {
         ClusterMark mark = new ClusterMark(Level.OF_BUILD, new ClusterId(7));
         try (ControlStateMachine machine = open(directory)) {
             machine.apply(new LogPosition(1, 1), entry(1, 1, "n1"));
-            machine.flush().join();
-            assertThat(ByteBuffer.wrap(Files.readAllBytes(file)).getInt(4)).isEqualTo(1);
+
             machine.apply(
                     new LogPosition(1, 2),
                     Bytes.ofOwned(

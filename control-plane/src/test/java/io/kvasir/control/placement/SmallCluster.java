@@ -22,6 +22,7 @@ import io.kvasir.control.state.Formation;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateRecord;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
@@ -73,8 +74,11 @@ final class SmallCluster {
     private final Set<NodeId> lagging = new HashSet<>();
     private Optional<List<ReplicaId>> members = Optional.empty();
     private Optional<Map<Integer, TableSize>> sizes = Optional.empty();
-    private final Map<NodeId, Level> levels = new HashMap<>();
-    private ClusterState state = ClusterState.EMPTY;
+    private ClusterState state =
+            Evaluator.evaluate(
+                            ClusterState.EMPTY,
+                            new Command.RaiseLevel(Level.OF_BUILD, new ClusterId(7)))
+                    .after(ClusterState.EMPTY);
     private ZonePolicy zones = ZonePolicy.NONE;
     private Optional<NodeId> slow = Optional.empty();
     private Duration slowSync = Duration.ZERO;
@@ -181,10 +185,6 @@ final class SmallCluster {
         slow = Optional.of(node(index));
     }
 
-    void level(int index, Level level) {
-        levels.put(node(index), level);
-    }
-
     /// @param groups the nodes of each partition; the first should lead
     void place(List<List<Integer>> groups) {
         List<StateRecord> records = new ArrayList<>();
@@ -256,8 +256,7 @@ final class SmallCluster {
                                                     node,
                                                     NOW_NANOS - ago,
                                                     reports.getOrDefault(node.id(), List.of()),
-                                                    capacity(node.id()),
-                                                    levels.getOrDefault(node.id(), Level.OF_BUILD))
+                                                    capacity(node.id()))
                                             .withDelays(delays(node.id())));
                 }
             }

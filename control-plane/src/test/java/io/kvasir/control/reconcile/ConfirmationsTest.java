@@ -110,12 +110,12 @@ class ConfirmationsTest {
                 new TableEntry(TABLE.in(Table.State.ACTIVE), "", 4, 0).withRulesSettled(4);
         List<RulesReport> applied = List.of(new RulesReport(KEYSPACE, 4, true));
         ClusterSnapshot lacking = snapshot(KeyRange.ALL, List.of());
-        assertThat(repairs(lacking, settled, Level.RULES_REPAIR))
+        assertThat(repairs(lacking, settled, Level.MINIMUM))
                 .containsExactly(
                         new Command.RepairRules(TABLE.name(), TABLE.id(), 4, Instant.EPOCH));
-        assertThat(repairs(lacking, settled, Level.SETTING_TIMES)).isEmpty();
-        assertThat(repairs(lacking, settled.withRulesSettled(0), Level.RULES_REPAIR)).isEmpty();
-        assertThat(repairs(snapshot(KeyRange.ALL, List.of(), applied), settled, Level.RULES_REPAIR))
+        assertThat(repairs(lacking, settled, new Level(10))).isEmpty();
+        assertThat(repairs(lacking, settled.withRulesSettled(0), Level.MINIMUM)).isEmpty();
+        assertThat(repairs(snapshot(KeyRange.ALL, List.of(), applied), settled, Level.MINIMUM))
                 .isEmpty();
     }
 
@@ -134,7 +134,7 @@ class ConfirmationsTest {
                         0,
                         Duration.ofSeconds(5),
                         Instant.EPOCH);
-        assertThat(repairs(alone, settled, Level.RULES_REPAIR)).isEmpty();
+        assertThat(repairs(alone, settled, Level.MINIMUM)).isEmpty();
     }
 
     private static List<Command.RepairRules> repairs(

@@ -68,10 +68,4 @@ class HeartbeatBaselinesTest {
         assertThat(new ManyTables(1, Level.OF_BUILD).send(cluster.delta()).getBaselineUnknown())
                 .isTrue();
     }
-
-    @Test
-    void offersNoBaselineWhileAnOlderControlPlaneCanLead() {
-        ManyTables mixed = new ManyTables(1, Level.MAINTENANCE);
-        assertThat(mixed.send(mixed.complete()).getBaseline()).isZero();
-    }
 }

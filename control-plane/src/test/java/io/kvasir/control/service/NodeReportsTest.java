@@ -10,15 +10,12 @@ import io.kvasir.control.observed.ReplicaReports;
 import io.kvasir.control.operation.ClusterOperations;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
 import io.kvasir.control.reconcile.Assignment;
-import io.kvasir.control.state.ClusterMark;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.Counters;
 import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.Formation;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.control.state.StateRecord;
-import io.kvasir.model.cluster.ClusterId;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
@@ -31,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,18 +73,14 @@ class NodeReportsTest {
                 .hasSize(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"8, 0", "9, 2"})
-    void sendsTheFactorOnceAllControlPlanesCanRecoverIt(int level, int factor) {
-        var mark = new ClusterMark(new Level(level), new ClusterId(7));
-        var state =
-                STATE.apply(STATE.lastEntry().next(1), List.of(new StateRecord.ClusterPut(mark)));
+    @Test
+    void sendsTheFactorForARecovery() {
         var snapshot =
-                new ClusterSnapshot(state, Observed.since(0), 0, Duration.ZERO, Instant.EPOCH);
+                new ClusterSnapshot(STATE, Observed.since(0), 0, Duration.ZERO, Instant.EPOCH);
 
         var response = NodeReports.toWire(snapshot, report(LEADER, Role.LEADER, 0), List.of(), 0);
 
-        assertThat(response.getReplicationFactor()).isEqualTo(factor);
+        assertThat(response.getReplicationFactor()).isEqualTo(2);
     }
 
     private static NodeReport report(Node node, Role role, long applied) {

@@ -47,7 +47,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Tests of table sizes on a newly elected control plane leader.
 class TableSizesTest {
@@ -147,7 +146,7 @@ class TableSizesTest {
 
     @Test
     void sizeRequestWaitsForPartitionLeaders() throws Exception {
-        LiveCluster cluster = cluster(Level.TABLE_COUNTS, System::nanoTime);
+        LiveCluster cluster = cluster(Level.MINIMUM, System::nanoTime);
         TableSizes sizes = new TableSizes(cluster);
         assertThat(sizes.of(TABLE).size()).isEmpty();
         var requested = new FutureTask<>(() -> sizes.awaited(TABLE));
@@ -160,13 +159,5 @@ class TableSizesTest {
         assertThat(reported.size()).contains(new TableSize(8, 130));
         assertThat(reported.index("global").orElseThrow().size()).contains(new TableSize(3, 40));
         assertThat(reported.index("local").orElseThrow().size()).contains(new TableSize(2, 20));
-    }
-
-    @Test
-    @Timeout(60)
-    void doesNotWaitBelowLevelWithItemCounts() throws Exception {
-        // With this clock, a wait would never end.
-        LiveCluster cluster = cluster(Level.TABLE_RULES, () -> 0);
-        assertThat(new TableSizes(cluster).awaited(TABLE)).isEqualTo(TABLE);
     }
 }

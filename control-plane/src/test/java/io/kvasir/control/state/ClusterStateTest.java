@@ -64,12 +64,12 @@ class ClusterStateTest {
     @Test
     void aClusterKeepsItsIdAndItsLevelNeverFalls() {
         ClusterId drawn = new ClusterId(7);
-        ClusterState raised = after(ClusterState.EMPTY, Level.CLUSTER_IDENTITY, drawn);
+        ClusterState raised = after(ClusterState.EMPTY, new Level(2), drawn);
         ClusterState again = after(raised, Level.FIRST, new ClusterId(8));
         ClusterState higher = after(again, new Level(9), new ClusterId(9));
 
         assertThat(ClusterState.EMPTY.level()).isEqualTo(Level.FIRST);
-        assertThat(again.level()).isEqualTo(Level.CLUSTER_IDENTITY);
+        assertThat(again.level()).isEqualTo(new Level(2));
         assertThat(higher.level()).isEqualTo(new Level(9));
         assertThat(higher.id()).isEqualTo(Optional.of(drawn));
     }

@@ -75,10 +75,8 @@ class ConfigChangesTest {
     }
 
     @Test
-    void holdsNamedSecretsOnlyAtTheirLevel() {
-        form(Level.CLUSTER_CONFIG);
-        assertThat(putEntries(0)).isEqualTo("PRECONDITION_FAILED");
-        run(new Command.RaiseLevel(Level.CLUSTER_SECRETS, CLUSTER));
+    void holdsNamedSecrets() {
+        form(Level.MINIMUM);
         assertThat(putEntries(0)).isEqualTo("done");
         assertThat(putEntries(0)).isEqualTo("CONDITION_FAILED");
         assertThat(state.config().secrets().getEntriesMap()).containsOnlyKeys("a");
@@ -109,11 +107,9 @@ class ConfigChangesTest {
     }
 
     @Test
-    void replacesOnlyTheVersionThatWasReadInAFormedAndUpgradedCluster() {
+    void replacesOnlyTheVersionThatWasReadInAFormedCluster() {
         assertThat(put(0, false)).isEqualTo("UNAVAILABLE");
-        form(Level.MAINTENANCE);
-        assertThat(put(0, false)).isEqualTo("PRECONDITION_FAILED");
-        run(new Command.RaiseLevel(Level.CLUSTER_CONFIG, CLUSTER));
+        form(Level.MINIMUM);
         assertThat(put(0, false)).isEqualTo("done");
         assertThat(put(0, false)).isEqualTo("CONDITION_FAILED");
         assertThat(put(state.config().users().getVersion(), false)).isEqualTo("done");
@@ -152,7 +148,7 @@ class ConfigChangesTest {
     @Test
     void aRecoveryAtALowerLevelLeavesNoTrace() {
         run(new Command.BeginRecovery());
-        form(Level.MAINTENANCE);
+        form(new Level(9));
         run(new Command.FinishRecovery(CLUSTER, 1000));
         assertThat(state.config().recoveredVersion()).isZero();
 

@@ -107,7 +107,7 @@ class HistoryTest {
 
     @Test
     void anEarlierLevelStoresNothing() {
-        form(Level.MOVING_MACHINES);
+        form(Level.MINIMUM);
         mark(new Archived(1, List.of(5L)));
 
         assertThat(state.history()).isEqualTo(History.FIRST);
@@ -115,7 +115,7 @@ class HistoryTest {
 
     @Test
     void aRevertToAnEarlierLevelReportsTheHistoryThatTheUpgradeWillStore() {
-        form(Level.MOVING_MACHINES);
+        form(Level.MINIMUM);
         assertThat(response(Archived.NONE).getHistory()).isZero();
         ClusterState snapshot = state;
         run(new Command.RaiseLevel(Level.OF_BUILD, CLUSTER));

@@ -28,12 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class IndexChangesTest {
     private static final TableName NAME = new TableName("users");
-    private ClusterState state = atLevel(Level.INDEXES);
-
-    private static ClusterState atLevel(Level level) {
-        return ClusterState.EMPTY.replay(
-                List.of(new StateRecord.ClusterPut(new ClusterMark(level, new ClusterId(7)))));
-    }
+    private ClusterState state = ClusterState.EMPTY;
 
     private static Index index(String name, Index.Scope scope, String partition, String... sort) {
         return new Index(
@@ -233,15 +228,6 @@ class IndexChangesTest {
     }
 
     @Test
-    void rejectsIndexesBeforeAllServersSupportThem() {
-        state = atLevel(Level.TABLE_RULES);
-        assertRejected(create(byMail()), "level 5, but the cluster is at level 3");
-        create();
-        assertRejected(
-                change(new IndexChange.Create(byMail())), "level 5, but the cluster is at level 3");
-    }
-
-    @Test
     void indexStateSurvivesSnapshot() {
         create(byMail());
         settle();
@@ -263,17 +249,8 @@ class IndexChangesTest {
     }
 
     @Test
-    void vectorIndexWaitsForItsLevel() {
-        state = atLevel(Level.CHANGE_LOG);
-        assertRejected(create(vectors("near", "e", 3)), "Vector indexes require cluster level 8");
-        create();
-        assertRejected(
-                change(new IndexChange.Create(vectors("near", "e", 3))), "require cluster level 8");
-    }
-
-    @Test
     void vectorIndexesMustAgreeWithOtherIndexes() {
-        state = atLevel(Level.VECTOR_INDEXES);
+
         assertRejected(create(vectors("near", "id", 3)), "also a key or filter attribute");
         assertRejected(
                 create(vectors("near", "e", 3), vectors("far", "e", 4)), "the same dimensions");

@@ -137,16 +137,6 @@ class ManagedChangesTest {
         assertThat(change("delete:true")).isEmpty();
     }
 
-    @Test
-    void nothingIsStoredBelowTheLevel() {
-        state = ClusterState.EMPTY;
-        assertThat(create(ManagedState.NONE.withFill("job"))).contains(ErrorCode.INVALID_ARGUMENT);
-        create(ManagedState.NONE);
-        assertThat(change(RECOVERY)).contains(ErrorCode.INVALID_ARGUMENT);
-        run(new Command.DeleteTable(NAME, NOW));
-        assertThat(ClusterCodec.toWire(table()).hasManaged()).isFalse();
-    }
-
     /// Returns the rejection, if any. Every state must survive its encoding.
     private Optional<ErrorCode> run(Command command) {
         Evaluation evaluation = Evaluator.evaluate(state, command);

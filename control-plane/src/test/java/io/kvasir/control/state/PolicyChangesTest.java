@@ -2,8 +2,6 @@ package io.kvasir.control.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.model.cluster.ClusterId;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
@@ -29,12 +27,7 @@ class PolicyChangesTest {
     private static final ResourcePolicy FIRST = new ResourcePolicy("first", "1");
     private static final ResourcePolicy SECOND = new ResourcePolicy("second", "2");
 
-    private ClusterState state = atLevel(Level.RESOURCE_POLICIES);
-
-    private static ClusterState atLevel(Level level) {
-        return ClusterState.EMPTY.replay(
-                List.of(new StateRecord.ClusterPut(new ClusterMark(level, new ClusterId(7)))));
-    }
+    private ClusterState state = ClusterState.EMPTY;
 
     private Optional<ErrorCode> run(Command command) {
         Evaluation evaluation = Evaluator.evaluate(state, command);
@@ -90,14 +83,6 @@ class PolicyChangesTest {
         assertThat(put(OptionalInt.of(2), SECOND, null)).contains(ErrorCode.INVALID_ARGUMENT);
         assertThat(table().settings().resourcePolicy()).contains(FIRST);
         assertThat(table().streams().getFirst().resourcePolicy()).contains(SECOND);
-    }
-
-    @Test
-    void requiresTheClusterLevel() {
-        state = atLevel(Level.STREAMS);
-        assertThat(create(NAME, FIRST)).contains(ErrorCode.INVALID_ARGUMENT);
-        assertThat(create(NAME, null)).isEmpty();
-        assertThat(put(TABLE, FIRST, null)).contains(ErrorCode.INVALID_ARGUMENT);
     }
 
     @Test

@@ -200,15 +200,6 @@ class StreamChangesTest {
         assertThat(read.catalog().expiredAt(Instant.MAX)).containsExactly(entry());
     }
 
-    @Test
-    void rejectsStreamsBeforeAllServersSupportThem() {
-        state = ClusterState.EMPTY;
-        assertThat(message(create(Optional.of(IMAGES))))
-                .contains("level 5, but the cluster is at level 1");
-        create(Optional.empty());
-        assertThat(message(change(new StreamChange.Enable(IMAGES), NOW))).contains("level 5, but");
-    }
-
     private Reply tag(int stream, int count) {
         SequencedMap<String, String> tags = new LinkedHashMap<>();
         IntStream.range(0, count).forEach(i -> tags.put("key" + i, "value"));
@@ -225,11 +216,7 @@ class StreamChangesTest {
 
     @Test
     void tagsBelongToOneStream() {
-        state = ClusterState.EMPTY;
-        run(new Command.RaiseLevel(Level.STREAMS, new ClusterId(7)));
         create(Optional.of(IMAGES));
-        assertThat(message(tag(1, 1))).contains("Stream tags require cluster level 6");
-        run(new Command.RaiseLevel(Level.STREAM_TAGS, new ClusterId(7)));
 
         tag(1, 1);
         change(new StreamChange.Disable(), NOW);

@@ -3,8 +3,6 @@ package io.kvasir.control.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvasir.model.cluster.ClusterId;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
@@ -46,13 +44,8 @@ class ThroughputChangesTest {
                     new AutoScaling.Policy(
                             "p", "role", true, OptionalInt.of(0), OptionalInt.empty()));
 
-    private ClusterState state = atLevel(Level.THROUGHPUT_SETTINGS);
+    private ClusterState state = ClusterState.EMPTY;
     private Instant now = CREATED;
-
-    private static ClusterState atLevel(Level level) {
-        return ClusterState.EMPTY.replay(
-                List.of(new StateRecord.ClusterPut(new ClusterMark(level, new ClusterId(7)))));
-    }
 
     private Reply run(Command command) {
         Evaluation evaluation = Evaluator.evaluate(state, command);
@@ -236,37 +229,13 @@ class ThroughputChangesTest {
     }
 
     @Test
-    void storesNothingNewBelowTheLevel() {
-        state = atLevel(Level.STREAMS);
-        assertThat(message(create(FIVE, WARM, ThroughputSettings.DEFAULT))).contains("level 6");
-        assertThat(message(create(FIVE, ThroughputSettings.DEFAULT, WARM))).contains("level 6");
-        create(FIVE);
-        assertThat(message(change(ThroughputChange.ofTable().withReadScaling(SCALING))))
-                .contains("level 6");
+    void recordsThePeakOfWarmThroughput() {
+        create(new Capacity.Provisioned(80, 60));
+        change(TableChange.builder().capacity(FIVE).build());
 
-        change(new Capacity.Provisioned(9, 9));
-
-        var wire = ClusterCodec.toWire(table());
-        assertThat(wire.getSettings().getProvisioned().getReadUnits()).isEqualTo(9);
-        assertThat(wire.hasHistory() || wire.getSettings().hasThroughput()).isFalse();
-        assertThat(wire.getIndexes(0).hasHistory() || wire.getIndexes(0).hasThroughput()).isFalse();
-    }
-
-    @Test
-    void recordsThePeakOfWarmThroughputOnlyFromItsLevel() {
-        for (Level level : List.of(Level.GLOBAL_TABLES, Level.WARM_PEAKS)) {
-            state = atLevel(level);
-            create(new Capacity.Provisioned(80, 60));
-            change(TableChange.builder().capacity(FIVE).build());
-
-            assertThat(table().history().warmPeak())
-                    .isEqualTo(
-                            level.equals(Level.WARM_PEAKS)
-                                    ? new WarmThroughput(80, 60)
-                                    : WarmThroughput.NONE);
-            assertThat(table().settings().throughput())
-                    .as("causes no split")
-                    .isEqualTo(ThroughputSettings.DEFAULT);
-        }
+        assertThat(table().history().warmPeak()).isEqualTo(new WarmThroughput(80, 60));
+        assertThat(table().settings().throughput())
+                .as("causes no split")
+                .isEqualTo(ThroughputSettings.DEFAULT);
     }
 }

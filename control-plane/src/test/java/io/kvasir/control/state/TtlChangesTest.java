@@ -2,8 +2,6 @@ package io.kvasir.control.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvasir.model.cluster.ClusterId;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.Table;
@@ -18,11 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class TtlChangesTest {
     private static final TableName NAME = new TableName("sessions");
-    private ClusterState state =
-            ClusterState.EMPTY.replay(
-                    List.of(
-                            new StateRecord.ClusterPut(
-                                    new ClusterMark(Level.TABLE_RULES, new ClusterId(7)))));
+    private ClusterState state = ClusterState.EMPTY;
 
     private Reply run(Command command) {
         Evaluation evaluation = Evaluator.evaluate(state, command);
@@ -104,18 +98,5 @@ class TtlChangesTest {
         assertThat(entry().table().expiry()).isEqualTo(TtlStatus.DISABLED);
         expireBy("until");
         assertThat(entry().table().expiry()).isEqualTo(TtlStatus.ENABLING);
-    }
-
-    @Test
-    void rejectsTtlBeforeAllServersSupportIt() {
-        state = ClusterState.EMPTY;
-        create();
-        assertThat(expireBy("until"))
-                .isInstanceOfSatisfying(
-                        Reply.Refused.class,
-                        rejected ->
-                                assertThat(rejected.failure().message())
-                                        .contains("level 3, but the cluster is at level 1"));
-        assertThat(entry().table().settings().timeToLiveAttribute()).isEmpty();
     }
 }

@@ -141,8 +141,7 @@ final class PartitionSplitter {
                                         at,
                                         command.child(),
                                         peers,
-                                        Counts.split(state, at, share, view),
-                                        replicas.level());
+                                        Counts.split(state, at, share, view));
                             }
 
                             @Override

@@ -1,7 +1,6 @@
 package io.kvasir.node.app;
 
 import io.kvasir.model.cluster.DiskPressure;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.node.app.StorageNode.Hooks;
 import io.kvasir.node.assignment.ReplicaPlanner;
 import io.kvasir.node.capacity.CapacityMeters;
@@ -160,8 +159,7 @@ final class ReplicaHost {
                 RatisConfig.of(runtime.self(), config.bind(), port, logs)
                         .withTls(raftTls(runtime.tls()))
                         .withDisk(disk.monitor())
-                        .withLeases(() ->
-                                leases && cluster.membership().level().has(Level.LEADER_LEASES))
+                        .withLeases(() -> leases)
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(
                                 config.timing().electionMin(), config.timing().electionMax());

@@ -50,8 +50,7 @@ public record SplitManifest(
     /// Ends with a list that has no length prefix.
     private static final int FIRST_FORMAT = 1;
 
-    /// Prefixes each list with its length. Written only for fields that the first format lacks,
-    /// which [io.kvasir.model.cluster.Level#TABLE_RULES] introduced.
+    /// Prefixes each list with its length. Written only for fields that the first format lacks.
     private static final int FORMAT = 2;
 
     private static final int BYTES_EXPECTED = 256;

@@ -3,7 +3,6 @@ package io.kvasir.node.proposer;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.node.partition.PartitionState;
-import io.kvasir.node.partition.bulk.Tombstones;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.ItemChanges;
@@ -42,7 +41,6 @@ final class EntryComposer {
     private final ProposalQueue queue;
     private final ProposerClock clock;
     private final LeaderClock leaderClock;
-    private final Supplier<Level> level;
     private final ItemSizeCache sizes;
     private final ProposerMetrics metrics;
     private final OperationEvaluator evaluator;
@@ -67,7 +65,6 @@ final class EntryComposer {
         this.queue = queue;
         this.clock = clock;
         this.leaderClock = leaderClock;
-        this.level = level;
         this.sizes = sizes;
         this.metrics = metrics;
         this.evaluator = new OperationEvaluator(clock, leaderClock, metrics, level);
@@ -123,14 +120,9 @@ final class EntryComposer {
         return new InFlight(chain, state, entry, evaluated, system, clock.nanos().getAsLong());
     }
 
-    /// Allows large entries only once all replicas can read them.
     private EntryBuilder builder() {
         int max = Math.min(ENTRY_BYTES_MAX - LOG_OVERHEAD_BYTES, log.entryBytesMax());
-        return new EntryBuilder(
-                max,
-                level.get().has(Level.STREAMS)
-                        ? Math.min(LARGE_ENTRY_BYTES_MAX, log.entryBytesMax())
-                        : max);
+        return new EntryBuilder(max, Math.min(LARGE_ENTRY_BYTES_MAX, log.entryBytesMax()));
     }
 
     private boolean evaluate(
@@ -157,7 +149,6 @@ final class EntryComposer {
             mutations = Deletions.dated(mutations, hybridTime);
             mutations =
                     ItemChanges.withChangeRecords(state.tables(), hybridTime, true, mutations, all);
-            mutations = Tombstones.atLevel(level.get(), mutations);
         }
         if (mutations.isEmpty()
                 || !builder.tryAdd(mutations, chain.countsBytesMax(state, mutations))) {
@@ -202,7 +193,7 @@ final class EntryComposer {
                     queue.poll();
                     continue;
                 }
-                List<Mutation> mutations = Tombstones.atLevel(level.get(), evaluation.mutations());
+                List<Mutation> mutations = evaluation.mutations();
                 int bytesBefore = builder.bytes();
                 if (builder.tryAdd(mutations, chain.countsBytesMax(state, mutations))) {
                     woken = queue.releasedBy(mutations);

@@ -413,7 +413,7 @@ public final class Proposer {
             return;
         }
         current.mayFollow = current.full || inFlight.operations().size() <= FEW_OPERATIONS;
-        byte[] bytes = inFlight.entry().encode(level.get());
+        byte[] bytes = inFlight.entry().encode();
         metrics.batchOperations.record(inFlight.operations().size());
         metrics.entryBytes.record(bytes.length);
         var _ =

@@ -50,7 +50,6 @@ final class CountSweeps {
                                             : DueQueue.NEVER)
                     .startingWith(CountSweeps::unsureTables);
 
-    private final BooleanSupplier mayCount;
     private final LongSupplier nanos;
     private final Map<Table, Long> due = new HashMap<>();
     private final Map<PartitionId, Epoch> searched = new HashMap<>();
@@ -58,10 +57,8 @@ final class CountSweeps {
 
     private record Table(PartitionId partition, KeyspaceId keyspace) {}
 
-    /// @param mayCount whether every server in the cluster supports counts
     /// @param nanos the monotonic clock
-    CountSweeps(BooleanSupplier mayCount, LongSupplier nanos, BackgroundPacer pacer) {
-        this.mayCount = mayCount;
+    CountSweeps(LongSupplier nanos, BackgroundPacer pacer) {
         this.nanos = nanos;
         this.pacer = pacer;
     }
@@ -70,7 +67,7 @@ final class CountSweeps {
     void sweep(Replica replica) {
         PartitionState state = replica.state();
         if (!state.tables().counted()) {
-            if (mayCount.getAsBoolean() && !state.isSealed()) {
+            if (!state.isSealed()) {
                 var _ =
                         replica.proposer()
                                 .submit(

@@ -72,13 +72,8 @@ public final class Replicas {
         this.splits = splits;
         this.clock = proposers.clock();
         this.pacer = new BackgroundPacer(clock.nanos(), clock.timers());
-        this.sweeps =
-                new Sweeps(
-                        Collections.unmodifiableMap(running),
-                        clock,
-                        proposers::level,
-                        pacer,
-                        expiry);
+        this.sweeps = new Sweeps(Collections.unmodifiableMap(running), clock, pacer, expiry);
+
         this.splitWork = new SplitWork(storage, splitSteps, this::run);
     }
 

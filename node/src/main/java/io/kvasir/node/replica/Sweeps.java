@@ -1,6 +1,5 @@
 package io.kvasir.node.replica;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.partition.transaction.TransactionId;
@@ -15,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +24,6 @@ public final class Sweeps {
 
     private final Map<PartitionId, Replica> running;
     private final ProposerClock clock;
-    private final Supplier<Level> level;
     private final BackgroundPacer pacer;
     private final TokenSweeps tokenSweeps;
     private final TtlSweeps ttlSweeps;
@@ -40,19 +37,16 @@ public final class Sweeps {
     Sweeps(
             Map<PartitionId, Replica> running,
             ProposerClock clock,
-            Supplier<Level> level,
             BackgroundPacer pacer,
             Executor expiry) {
         this.running = running;
         this.clock = clock;
-        this.level = level;
         this.pacer = pacer;
         this.tokenSweeps = new TokenSweeps(clock.nanos(), pacer);
         this.straySweeps = new StraySweeps(pacer);
         this.bulkSweeps = new BulkSweeps(pacer);
         this.ttlSweeps = new TtlSweeps(expiry, pacer);
-        this.countSweeps =
-                new CountSweeps(() -> level.get().has(Level.TABLE_COUNTS), clock.nanos(), pacer);
+        this.countSweeps = new CountSweeps(clock.nanos(), pacer);
     }
 
     /// Starts tracking a replica that is about to run.
@@ -126,9 +120,8 @@ public final class Sweeps {
     /// Deletes obsolete rules and tombstones, and ends the retention of changes. Blocks on disk
     /// I/O.
     public void sweepRetention() {
-        if (level.get().has(Level.PRUNED_TABLES)) {
-            sweep(replica -> replica.leadership().ready(), ForeignTableSweeps::sweep);
-        }
+
+        sweep(replica -> replica.leadership().ready(), ForeignTableSweeps::sweep);
         // Use the conservative TTL clock: changes trimmed by a fast clock cannot be restored.
         long nowMs = TimeUnit.SECONDS.toMillis(clock.ttlSeconds().getAsLong());
         sweep(

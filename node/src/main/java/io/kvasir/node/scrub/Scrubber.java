@@ -1,7 +1,6 @@
 package io.kvasir.node.scrub;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
@@ -128,7 +127,7 @@ public final class Scrubber {
         Map<Long, ScrubReport> reports = new HashMap<>();
         replicas.sweeps()
                 .sweep(
-                        _ -> replicas.level().has(Level.SCRUBS),
+                        _ -> true,
                         replica -> {
                             ScrubRecord record = record(replica);
                             var own =
@@ -151,10 +150,7 @@ public final class Scrubber {
         List<LedScrub> led = new ArrayList<>();
         replicas.sweeps()
                 .sweep(
-                        each ->
-                                replicas.level().has(Level.SCRUBS)
-                                        && each.leadership().ready()
-                                        && !each.state().isSealed(),
+                        each -> each.leadership().ready() && !each.state().isSealed(),
                         each -> {
                             var order = orders.getOrDefault(each.partition().value(), NO_ORDER);
                             led.add(new LedScrub(each, record(each), order, nowMs));

@@ -3,7 +3,6 @@ package io.kvasir.node.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.Epoch;
@@ -63,19 +62,17 @@ class StoredFormatsTest {
                                 new Mutation.Delete(item, 0x1a500000000L + 1),
                                 new Mutation.Delete(LockRecord.key(KEY)),
                                 new Mutation.DeleteRange(item, Bytes.ofHex("ff"))));
-        assertThat(HexFormat.of().formatHex(entry.encode(Level.DATED_DELETES)))
+        assertThat(HexFormat.of().formatHex(entry.encode()))
                 .isEqualTo(
                         "010209080382808080d0340401081080000001aabbcc02010204081080000001aabbcc000001a50000000102085080000001aabbcc03081080000001aabbcc01ff");
-        assertThat(Entry.decode(Bytes.ofOwned(entry.encode(Level.DATED_DELETES)))).isEqualTo(entry);
+        assertThat(Entry.decode(Bytes.ofOwned(entry.encode()))).isEqualTo(entry);
     }
 
-    /// The format that the first release reads.
     @Test
-    void encodesLogEntryForOlderNodes() {
+    void decodesLogEntryOfTheFirstRelease() {
         Bytes item = Space.ITEM.key(KEY);
-        Entry entry = new Entry(2, 9, 8, new Epoch(3), 5, List.of(new Mutation.Delete(item, 4)));
+
         String encoded = "0102090803050102081080000001aabbcc";
-        assertThat(HexFormat.of().formatHex(entry.encode(Level.TABLE_RULES))).isEqualTo(encoded);
         assertThat(Entry.decode(Bytes.ofHex(encoded)).mutations())
                 .containsExactly(new Mutation.Delete(item));
     }
@@ -283,11 +280,12 @@ class StoredFormatsTest {
     }
 
     @Test
-    void encodesTombstoneForOlderNodes() {
+    void decodesTombstoneWithoutTheTimeOfItsDeletion() {
         Stamp stamp = new Stamp(0x0506, 300, true);
-        List<Mutation> dated = List.of(Tombstones.put(KEY, stamp, 0x0708));
-        var stored = (Mutation.Put) Tombstones.atLevel(Level.GLOBAL_TABLES, dated).getFirst();
-        assertPut(stored, "9080000001aabbcc", "2ac59e7c010000000000000506ac0201");
+        Mutation.Put stored =
+                new Mutation.Put(
+                        Bytes.ofHex("9080000001aabbcc"),
+                        Bytes.ofHex("2ac59e7c010000000000000506ac0201"));
         assertThat(Tombstones.decode(stored.key(), stored.value()))
                 .isEqualTo(new Tombstones.Tombstone(stamp, 0x0506));
     }

@@ -19,8 +19,7 @@ public final class ResourcePolicyCheck {
     private ResourcePolicyCheck() {}
 
     /// As in DynamoDB, a table's policy cannot name stream actions, and no policy `ListStreams`.
-    /// Nor can it name the actions of level 11. They concern no table, and release 0.5.0 would deny
-    /// all requests under such a policy.
+    /// Nor can it name the actions that set up backups or link regions, which concern no table.
     ///
     /// @throws InvalidArgumentException if the policy names one
     public static void requireValidActions(String document, boolean isOfStream) {
@@ -29,11 +28,8 @@ public final class ResourcePolicyCheck {
         List<String> invalid =
                 Stream.concat(
                                 patterns(statements, "Action")
-                                        .filter(
-                                                misplaced
-                                                        .asMatchPredicate()
-                                                        .or(Actions::needsLevel11)),
-                                patterns(statements, "NotAction").filter(Actions::needsLevel11))
+                                        .filter(misplaced.asMatchPredicate().or(Actions::isSetup)),
+                                patterns(statements, "NotAction").filter(Actions::isSetup))
                         .map(action -> '"' + action + '"')
                         .distinct()
                         .toList();

@@ -1,12 +1,10 @@
 package io.kvasir.router.config;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Sets;
 import io.grpc.Deadline;
 import io.kvasir.access.oidc.Issuer;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
-import io.kvasir.access.policy.Actions;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.AccessKey;
@@ -14,7 +12,6 @@ import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
 import io.kvasir.files.TimedFiles;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -23,8 +20,6 @@ import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
-import io.kvasir.proto.internal.v1.GetLevelRequest;
-import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.GetUsersResponse;
@@ -89,7 +84,6 @@ public record ConfigEditor(
         UsersDocument before = new UsersDocument(stored);
         String text = before.restored(request.getDocument());
         check(before.redacted(), text);
-        requireReadable(before.redacted(), text, () -> commonLevel(deadline));
         audit.accept(before.changesTo(text));
         // A document with placeholders for its secrets is an edit of the stored version, which may
         // be outdated. So only a complete document may discard the servers' copies.
@@ -133,33 +127,6 @@ public record ConfigEditor(
             throw new InvalidArgumentException(
                     "nobody could change the users afterwards; first add another with --allow admin");
         }
-    }
-
-    /// An older router that cannot read one policy denies all users, during an upgrade or after a
-    /// rollback. Only new patterns are checked, so that a user can always be removed.
-    static void requireReadable(String before, String after, Supplier<Level> level) {
-        List<String> added =
-                Sets.difference(UsersDocument.actions(after), UsersDocument.actions(before))
-                        .stream()
-                        .filter(Actions::needsLevel11)
-                        .toList();
-        if (!added.isEmpty() && !level.get().has(Level.SETUP_ACTIONS)) {
-            throw new RequestFailedException(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the action '%s' requires cluster level %s, because older routers would deny all users; upgrade all servers, and finalize the upgrade first"
-                            .formatted(added.getFirst(), Level.SETUP_ACTIONS));
-        }
-    }
-
-    private Level commonLevel(Deadline deadline) {
-        return Level.ofWire(
-                DataPlane.await(
-                                controlPlane.call(
-                                        RouterLinkGrpc.getGetLevelMethod(),
-                                        GetLevelRequest.getDefaultInstance(),
-                                        false,
-                                        deadline))
-                        .getLevel());
     }
 
     private static List<Issuer> issuers(String users) {

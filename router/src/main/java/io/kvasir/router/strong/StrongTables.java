@@ -36,7 +36,6 @@ public final class StrongTables {
     /// Makes a table global. The request names two of the cluster's three regions, and the third
     /// becomes the table's home.
     public Table add(TableName name, List<String> replicas, List<String> witnesses, Caller caller) {
-        managed.requireLevel(caller);
         List<String> regions = regions(caller);
         List<String> added = Stream.concat(replicas.stream(), witnesses.stream()).toList();
         if (added.size() != REGIONS - 1

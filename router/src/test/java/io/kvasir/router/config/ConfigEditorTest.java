@@ -2,12 +2,9 @@ package io.kvasir.router.config;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Account;
-import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.UsersDocument;
-import io.kvasir.model.cluster.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -54,36 +51,6 @@ class ConfigEditorTest {
         assertThatThrownBy(() -> check(file.formatted("data"), "owner"))
                 .hasMessageContaining("private to the router");
         check(file.formatted("elsewhere"), "owner");
-    }
-
-    @Test
-    void rejectsActionsThatOlderRoutersCannotReadUntilTheUpgradeIsFinalized() {
-        for (String users :
-                List.of(
-                        denying("users", "Action", "\"kvasir:ChangeBackupSetup\""),
-                        denying("roles", "NotAction", "[\"kvasir:*\", \"KVASIR:*linkregion\"]"))) {
-            assertThatThrownBy(() ->
-                            ConfigEditor.requireReadable(ADMIN, users, () -> Level.CLUSTER_CONFIG))
-                    .hasMessageContaining("requires cluster level 11");
-            ConfigEditor.requireReadable(ADMIN, users, () -> Level.SETUP_ACTIONS);
-            ConfigEditor.requireReadable(users, users, () -> Level.CLUSTER_CONFIG);
-        }
-    }
-
-    @Test
-    void acceptsPatternsThatOlderRoutersCanRead() {
-        String users = denying("users", "Action", "[\"*\", \"kvasir:Change*\", \"iam:PassRole\"]");
-
-        ConfigEditor.requireReadable(UsersDocument.EMPTY, users, () -> Level.CLUSTER_CONFIG);
-    }
-
-    private static String denying(String section, String element, String actions) {
-        String policy =
-                "{\"Statement\": [{\"Effect\": \"Deny\", \"%s\": %s, \"Resource\": \"*\"}]}"
-                        .formatted(element, actions);
-        ObjectNode file = UsersDocument.parse("");
-        file.withObject("/" + section + "/bob/policies").set("p", StrictJson.parse(policy));
-        return file.toString();
     }
 
     @Test

@@ -18,7 +18,6 @@ import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJob;
 import io.kvasir.jobs.bulk.BulkJobs;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -93,7 +92,6 @@ class BulkJobsTest {
                     .setReportsConditions(true);
     private long nanos;
     private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> Instant.EPOCH.plusNanos(nanos));
-    private Level level = Level.BULK_JOBS;
     private int writes;
 
     /// Runs after each write, with its number. What it throws replaces the write's outcome.
@@ -124,7 +122,6 @@ class BulkJobsTest {
                                 this::execute,
                                 cluster,
                                 archives,
-                                _ -> level,
                                 () -> nanos,
                                 time -> {
                                     nanos += time.toNanos();
@@ -330,11 +327,7 @@ class BulkJobsTest {
     }
 
     @Test
-    void deleteNeedsAnExplicitSelectionAndTheClusterLevel() {
-        level = Level.RULES_REPAIR;
-        assertThatThrownBy(() -> startDelete(ofKey("ann")))
-                .hasMessageContaining("cluster level 10");
-        level = Level.BULK_JOBS;
+    void deleteNeedsAnExplicitSelection() {
         for (var request :
                 List.of(
                         delete(),

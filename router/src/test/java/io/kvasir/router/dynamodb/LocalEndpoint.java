@@ -57,7 +57,6 @@ final class LocalEndpoint implements AutoCloseable {
                                     null,
                                     Archives.NONE,
                                     null,
-                                    null,
                                     null)),
                     null,
                     null);

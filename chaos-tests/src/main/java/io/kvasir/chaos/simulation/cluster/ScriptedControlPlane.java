@@ -155,8 +155,7 @@ public final class ScriptedControlPlane {
                                 at,
                                 child,
                                 peers,
-                                Counts.split(state, at, share, view),
-                                nodes.level()));
+                                Counts.split(state, at, share, view)));
         nodes.simulation.when(
                 parent.proposer()
                         .submit(split)

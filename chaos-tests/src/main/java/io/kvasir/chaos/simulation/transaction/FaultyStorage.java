@@ -6,7 +6,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.node.service.Steps;
@@ -140,11 +139,7 @@ final class FaultyStorage implements SimulatedNodes.Front {
                                     .filter(service::equals)
                                     .ifPresent(_ -> service.transact(request, reply)));
         } else {
-            // During an upgrade, half of the leaders are too old to wait for locks.
-            boolean canWait =
-                    nodes.level().has(Level.COMMIT_STEP) || (partition + node.hashCode()) % 2 == 0;
-            service.transact(
-                    request.toBuilder().setWaits(request.getWaits() && canWait).build(), reply);
+            service.transact(request, reply);
         }
     }
 }

@@ -105,7 +105,7 @@ public abstract class TransactionScenario extends ClusterScenario {
         start(/* upgrades= */ random.nextInt(4) == 0);
     }
 
-    /// @param upgrades whether the run begins at an earlier cluster level
+    /// @param upgrades whether the run begins at the previous release's cluster level
     protected final void start(boolean upgrades) {
         nodes.setLevel(upgrades ? Level.MINIMUM : Level.OF_BUILD);
         for (int i = keysPerPartition; i < keys.size(); i += keysPerPartition) {

@@ -52,8 +52,8 @@ public final class Actions {
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
 
-    /// The actions that release 0.5.0 does not know.
-    private static final String KVASIR_AT_LEVEL_11 =
+    /// The actions that set up backups and link regions.
+    private static final String KVASIR_SETUP =
             """
             DescribeBackupSetup ChangeBackupSetup
             CreateRegionToken RevokeRegionTokens LinkRegion UnlinkRegion
@@ -68,7 +68,7 @@ public final class Actions {
             Stream.of(
                             of("dynamodb:", DYNAMODB),
                             of("kvasir:", KVASIR),
-                            of("kvasir:", KVASIR_AT_LEVEL_11),
+                            of("kvasir:", KVASIR_SETUP),
                             of("s3:", S3),
                             Stream.of(ASSUME_ROLE))
                     .flatMap(actions -> actions)
@@ -99,10 +99,9 @@ public final class Actions {
         return found;
     }
 
-    /// Whether a valid pattern matches only actions that release 0.5.0 does not know. That release
-    /// takes it for a misspelling, and rejects the policy.
-    public static boolean needsLevel11(String pattern) {
+    /// Whether a valid pattern matches only actions that set up backups or link regions.
+    public static boolean isSetup(String pattern) {
         List<String> found = matching(pattern);
-        return !found.isEmpty() && of("kvasir:", KVASIR_AT_LEVEL_11).toList().containsAll(found);
+        return !found.isEmpty() && of("kvasir:", KVASIR_SETUP).toList().containsAll(found);
     }
 }

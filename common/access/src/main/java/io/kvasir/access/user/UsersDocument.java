@@ -16,8 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// One version of the users that a cluster holds, which callers edit without seeing its secrets.
 public final class UsersDocument {
@@ -153,23 +151,6 @@ public final class UsersDocument {
     /// Returns the names of the users that only one of two users files has.
     public static Set<String> addedOrRemoved(String before, String after) {
         return new TreeSet<>(Sets.symmetricDifference(names(before), names(after)));
-    }
-
-    /// The patterns in `Action` and `NotAction` of all policies of a users file.
-    public static Set<String> actions(String file) {
-        ObjectNode root = parse(file);
-        return Stream.of("users", "roles")
-                .flatMap(section -> root.path(section).valueStream())
-                .flatMap(owner -> owner.path("policies").valueStream())
-                .flatMap(policy -> oneOrMore(policy.path("Statement")))
-                .flatMap(statement ->
-                        oneOrMore(statement.path(statement.has("Action") ? "Action" : "NotAction")))
-                .map(JsonNode::asText)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static Stream<JsonNode> oneOrMore(JsonNode node) {
-        return node.isArray() ? node.valueStream() : Stream.of(node);
     }
 
     private static Set<String> names(String file) {

@@ -399,7 +399,6 @@ public final class Backups implements AutoCloseable {
                         caller,
                         () -> {
                             Backup backup = onDemand.describe(request.getId());
-                            managed.requireLevel(caller);
                             if (restores.isReading(backup.getId())) {
                                 throw new RequestFailedException(
                                         ErrorCode.BACKUP_IN_USE,

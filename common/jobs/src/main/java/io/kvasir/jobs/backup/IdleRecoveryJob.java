@@ -120,8 +120,7 @@ public record IdleRecoveryJob(BackupContext context) implements JobHandler {
             wakeOthers(tables, Set.of(), lease);
         }
         IdleSpans next = new IdleSpans();
-        Set<String> unchanged =
-                extend(tables, known, next, isIntact && context.jobs().allowsIdleTables());
+        Set<String> unchanged = extend(tables, known, next, isIntact);
         if (known.nextSequence() % RUNS_PER_EXAMINATION == 0) {
             longestIdle(tables, unchanged).ifPresent(unchanged::remove);
         }

@@ -345,10 +345,7 @@ public final class RecoveryJob implements JobHandler {
             PendingSegment segment,
             Timeline timeline,
             RecoveryJobState.Builder state) {
-        if (segment.getCopy().getBytes() == 0
-                && !state.hasScan()
-                && table.isServing()
-                && context.jobs().allowsIdleTables()) {
+        if (segment.getCopy().getBytes() == 0 && !state.hasScan() && table.isServing()) {
             IdleRecoveryJob.start(context, table.archive());
             state.getIdleBuilder()
                     .setAfter(segment.getCopy().getTo())

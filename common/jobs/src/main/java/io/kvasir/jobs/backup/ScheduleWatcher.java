@@ -4,7 +4,6 @@ import io.kvasir.archive.format.IdleSpans;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.schedule.ScheduleReport;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.internal.v1.BackupHistory;
 import io.kvasir.proto.internal.v1.ScheduleState;
@@ -134,7 +133,7 @@ final class ScheduleWatcher {
     /// Creates or wakes the job if necessary, and returns it as it was.
     private Optional<Job> startJob() {
         Optional<Job> job = context.jobs().get(ScheduleJob.KIND, ScheduleJob.ID);
-        if (context.tables().clockSkewMs().isEmpty() || !obstacle(job).isEmpty()) {
+        if (context.tables().clockSkewMs().isEmpty() || !obstacle().isEmpty()) {
             return job;
         }
         if (job.isEmpty()) {
@@ -163,14 +162,9 @@ final class ScheduleWatcher {
     }
 
     /// Why no backup can start; empty if nothing is known.
-    private String obstacle(Optional<Job> job) {
-        if (context.stores().isEmpty()) {
-            return "a router has no archive; see `kvasir backup setup --help`";
-        }
-        return job.isEmpty() && !context.jobs().supports(Level.BACKUP_SCHEDULES)
-                ? "it needs cluster level "
-                        + Level.BACKUP_SCHEDULES
-                        + "; upgrade all servers and finalize the upgrade"
+    private String obstacle() {
+        return context.stores().isEmpty()
+                ? "a router has no archive; see `kvasir backup setup --help`"
                 : "";
     }
 
@@ -184,7 +178,7 @@ final class ScheduleWatcher {
                 job.filter(each -> each.isDueAt(context.jobs().now().minus(UNTAKEN_AFTER)))
                         .isPresent();
         String obstacle =
-                isUntaken && obstacle(job).isEmpty() ? "no router takes its job" : obstacle(job);
+                isUntaken && obstacle().isEmpty() ? "no router takes its job" : obstacle();
         return new Snapshot(
                 job.map(ScheduleJob::state).orElse(ScheduleState.getDefaultInstance()),
                 obstacle.isEmpty() ? job.map(Job::error).orElse("") : obstacle,

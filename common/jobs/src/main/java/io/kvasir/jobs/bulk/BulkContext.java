@@ -2,28 +2,21 @@ package io.kvasir.jobs.bulk;
 
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Jobs;
-import io.kvasir.model.cluster.Level;
-import io.kvasir.proto.v1.ClusterGrpc;
-import io.kvasir.proto.v1.DescribeClusterRequest;
-import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.TableAdmin;
 import java.time.Duration;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// The ports of bulk jobs.
 ///
 /// @param data does not authorize, and treats expired items as present until they are deleted
-/// @param level returns the cluster level
 /// @param nanos the monotonic clock
 public record BulkContext(
         Jobs jobs,
         DataPlane data,
         TableAdmin tables,
         Archives archives,
-        Function<Caller, Level> level,
         LongSupplier nanos,
         Sleeper sleeper) {
     /// A blocking wait.
@@ -34,24 +27,6 @@ public record BulkContext(
 
     public static BulkContext of(RoutingCore core, Jobs jobs, DataPlane data, Archives archives) {
         return new BulkContext(
-                jobs,
-                data,
-                core.tables(),
-                archives,
-                caller -> level(core, caller),
-                System::nanoTime,
-                Thread::sleep);
-    }
-
-    private static Level level(RoutingCore core, Caller caller) {
-        var request = DescribeClusterRequest.getDefaultInstance();
-        var cluster =
-                core.controlPlane()
-                        .call(
-                                ClusterGrpc.getDescribeClusterMethod(),
-                                request,
-                                false,
-                                caller.deadline());
-        return Level.ofWire(DataPlane.await(cluster).getLevel());
+                jobs, data, core.tables(), archives, System::nanoTime, Thread::sleep);
     }
 }

@@ -5,7 +5,6 @@ import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.transfer.TransferRecords;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -53,7 +52,6 @@ public final class BulkJobs {
 
     private final BulkContext context;
     private final TransferRecords records;
-    private volatile boolean hasLevel;
 
     public BulkJobs(BulkContext context) {
         this.context = context;
@@ -126,7 +124,6 @@ public final class BulkJobs {
             throw new InvalidArgumentException(
                     "a bulk operation cannot change the system table " + state.getTable());
         }
-        requireLevel(caller);
         return new BulkJob(
                 records.start(
                         state.getOwner().getName() + "\n" + token,
@@ -168,18 +165,6 @@ public final class BulkJobs {
                     DELETES_PER_OWNER_MAX
                             + " bulk deletes of this caller are in progress, which is the limit");
         }
-    }
-
-    /// Older routers leave these jobs alone. After a rollback, a delete would therefore lie unseen,
-    /// and resume with the next upgrade.
-    private void requireLevel(Caller caller) {
-        if (!hasLevel && !context.level().apply(caller).has(Level.BULK_JOBS)) {
-            throw new InvalidArgumentException(
-                    "Bulk operations require cluster level "
-                            + Level.BULK_JOBS
-                            + "; `kvasir cluster status` says what the level waits for");
-        }
-        hasLevel = true;
     }
 
     public Optional<BulkJob> find(String id) {

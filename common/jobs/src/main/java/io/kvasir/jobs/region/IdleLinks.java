@@ -103,13 +103,8 @@ public final class IdleLinks {
     public void cut() {
         List<Watch> all = open();
         var request = PeerWatchRequest.newBuilder().setCut(true).build();
-        if (all.isEmpty()) {
-            return;
-        }
-        if (region.jobs().allowsIdleTables()) {
+        if (!all.isEmpty()) {
             check(all, request);
-        } else {
-            all.forEach(Watch::end);
         }
     }
 

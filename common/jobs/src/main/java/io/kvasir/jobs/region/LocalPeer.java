@@ -261,13 +261,12 @@ public final class LocalPeer implements Peer {
                                     WATCHED_LOGS_MAX,
                                     WATCH_WAIT_MS_MAX));
         }
-        boolean isAllowed = region.jobs().allowsIdleTables();
         List<Optional<KeyspaceId>> tables = new ArrayList<>();
         Map<KeyspaceId, Long> positions = new LinkedHashMap<>();
         for (PeerReadRequest log : request.getLogsList()) {
             tables.add(
                     cachedSource(log.getRoute())
-                            .filter(replica -> isAllowed && !replica.isChanging())
+                            .filter(replica -> !replica.isChanging())
                             .map(replica -> replica.table().keyspace()));
             tables.getLast().ifPresent(table -> positions.merge(table, log.getAfter(), Math::min));
         }

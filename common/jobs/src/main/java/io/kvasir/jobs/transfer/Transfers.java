@@ -100,7 +100,7 @@ public final class Transfers {
     }
 
     public Job startExport(ExportRequest request, Caller caller) {
-        check(request, request.getBucket(), caller);
+        check(request, request.getBucket());
         ExportLayout.checkPrefix(request);
         if (request.getFilter().getSerializedSize() > FILTER_BYTES_MAX) {
             throw new InvalidArgumentException(
@@ -160,7 +160,7 @@ public final class Transfers {
 
     /// If the call fails after it created the table, a retry with the same token uses that table.
     public Job startImport(ImportRequest request, Caller caller) {
-        check(request, request.getBucket(), caller);
+        check(request, request.getBucket());
         ObjectKeys.checkPrefix(request.getPrefix());
         return imports()
                 .start(
@@ -181,7 +181,7 @@ public final class Transfers {
                                                 .build()));
     }
 
-    private void check(Message request, String bucket, Caller caller) {
+    private void check(Message request, String bucket) {
         if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
             throw new InvalidArgumentException(
                     "the parameters take "
@@ -190,7 +190,6 @@ public final class Transfers {
                             + REQUEST_BYTES_MAX);
         }
         var _ = archives.get(bucket);
-        tables.requireLevel(caller);
     }
 
     /// Returns the job's error if a failure of the store ends it, and otherwise throws for a retry.

@@ -16,7 +16,6 @@ import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Versions;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeySchema;
@@ -67,11 +66,10 @@ class IdleRecoveryTest {
     private static final String TABLE = "table1";
 
     private Instant now = Instant.ofEpochSecond(1_000_000);
-    private Level level = Level.OF_BUILD;
     private ClusterMap map = ClusterMap.EMPTY;
     private final Logs logs = new Logs();
     private final CountedBucket objects = new CountedBucket();
-    private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> now, () -> level);
+    private final Jobs jobs = new Jobs(new MemoryJobStore(), () -> now);
     private final BackupContext context =
             new BackupContext(
                     new MapTables(() -> map),
@@ -215,14 +213,6 @@ class IdleRecoveryTest {
         }
         rounds(1);
         assertThat(windows()).hasSize(1);
-    }
-
-    @Test
-    void anOlderRouterMakesEachTableWriteItsOwnSegments() {
-        level = Level.LEADER_LEASES;
-        rounds(3);
-        assertThat(Versions.millis(context.tableArchive("main", TABLE).timeline().end()))
-                .isEqualTo(context.nowMs());
     }
 
     @Test

@@ -209,7 +209,7 @@ class RevertedClusterTest {
         List<String> written = new ArrayList<>(List.of("old"));
         Random random = new Random(2);
         for (int i = 0; i < 200; i++) {
-            level = i % 50 < 10 ? Level.MOVING_MACHINES : Level.OF_BUILD;
+            level = i % 50 < 10 ? Level.MINIMUM : Level.OF_BUILD;
             if (random.nextBoolean()) {
                 written.add("w" + i);
                 partitions.put(random.nextInt(2), written.getLast());
@@ -231,7 +231,7 @@ class RevertedClusterTest {
     /// 0.6.0 would never delete the record, and would take it for a table that has lost its log.
     @Test
     void expiryIsRecordedOnlyOnceARollbackIsImpossible() {
-        level = Level.MOVING_MACHINES;
+        level = Level.MINIMUM;
         days(5);
         assertThat(objects.list("recovery/" + TABLE + "/manifests/expired")).isEmpty();
 

@@ -8,7 +8,6 @@ import io.kvasir.archive.format.TableArchive;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.schedule.ScheduleHealth;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.HealthProblem;
@@ -213,15 +212,6 @@ class ScheduledBackupsTest {
             cluster.nowMs += Duration.ofMinutes(1).toMillis();
         }
 
-        assertThat(cluster.health()).contains("backup-missed");
-    }
-
-    @Test
-    void waitsForTheClusterLevel() {
-        cluster.level = Level.CLUSTER_CONFIG;
-        run("daily=3", 1);
-        assertThat(days("Orders")).isEmpty();
-        assertThat(status().getError()).contains("cluster level 11");
         assertThat(cluster.health()).contains("backup-missed");
     }
 

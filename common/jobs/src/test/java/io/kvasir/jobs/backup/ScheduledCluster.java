@@ -15,7 +15,6 @@ import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.schedule.ScheduleHealth;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Versions;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.key.KeyRange;
@@ -77,7 +76,6 @@ final class ScheduledCluster {
 
     long jumpMs;
     Optional<Schedule> schedule = Optional.empty();
-    Level level = Level.OF_BUILD;
     double faultRate;
     boolean isArchiveDown;
     boolean isArchiveFull;
@@ -207,8 +205,7 @@ final class ScheduledCluster {
                             faulty(BulkStorage.class, storage()),
                             new Jobs(
                                     faulty(JobStore.class, jobTable()),
-                                    () -> Instant.ofEpochMilli(nowMs + jumpMs + offsetMs),
-                                    () -> level),
+                                    () -> Instant.ofEpochMilli(nowMs + jumpMs + offsetMs)),
                             stores,
                             random,
                             Duration.ofSeconds(30),

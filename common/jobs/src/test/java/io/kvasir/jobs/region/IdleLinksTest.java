@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.LinkState;
@@ -28,14 +27,13 @@ class IdleLinksTest {
     private static final long CUT = 200;
 
     private Instant now = Instant.ofEpochSecond(1_000_000);
-    private Level level = Level.OF_BUILD;
     private final CountingPeer peer = new CountingPeer();
     private final Region region =
             new Region(
                     "us",
                     null,
                     null,
-                    new Jobs(new MemoryJobStore(), () -> now, () -> level),
+                    new Jobs(new MemoryJobStore(), () -> now),
                     _ -> peer,
                     Duration.ZERO);
     private final IdleLinks idle = new IdleLinks(region, "eu");
@@ -81,13 +79,6 @@ class IdleLinksTest {
     @Test
     void anOlderRegionKeepsLinksActive() {
         peer.failures = Integer.MAX_VALUE;
-        idle.cut();
-        assertThat(watches).allMatch(IdleLinks.Watch::hasEnded);
-    }
-
-    @Test
-    void anOlderRouterKeepsLinksActive() {
-        level = Level.LEADER_LEASES;
         idle.cut();
         assertThat(watches).allMatch(IdleLinks.Watch::hasEnded);
     }

@@ -149,9 +149,9 @@ public record Index(
         return copy().vector(Optional.of(definition)).build();
     }
 
-    Index changedFrom(Index before, Instant tableCreatedAt, Instant at, boolean keepsWarm) {
+    Index changedFrom(Index before, Instant tableCreatedAt, Instant at) {
         SettingsHistory recorded =
-                (keepsWarm ? history.keepingWarm(before.capacity, capacity) : history)
+                history.keepingWarm(before.capacity, capacity)
                         .withCapacity(before.capacity, capacity, tableCreatedAt, at)
                         .withInsights(before.throughput, throughput, at);
         return copy().history(recorded).build();

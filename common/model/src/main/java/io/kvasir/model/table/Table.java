@@ -85,14 +85,10 @@ public record Table(
     /// Returns a copy whose history, and that of its indexes, records the differences from `before`
     /// as changes at the given time.
     public Table changedFrom(Table before, Instant at) {
-        return changedFrom(before, at, true);
-    }
 
-    /// @param keepsWarm whether to record the peak of warm throughput, which needs a cluster level
-    public Table changedFrom(Table before, Instant at, boolean keepsWarm) {
         TableSettings old = before.settings;
         SettingsHistory recorded =
-                (keepsWarm ? history.keepingWarm(old.capacity(), settings.capacity()) : history)
+                history.keepingWarm(old.capacity(), settings.capacity())
                         .withCapacity(old.capacity(), settings.capacity(), createdAt, at)
                         .withTableClass(old.tableClass(), settings.tableClass(), at)
                         .withInsights(old.throughput(), settings.throughput(), at);
@@ -100,10 +96,7 @@ public record Table(
                 indexes.stream()
                         .map(index ->
                                 index.changedFrom(
-                                        before.index(index.name()).orElse(index),
-                                        createdAt,
-                                        at,
-                                        keepsWarm))
+                                        before.index(index.name()).orElse(index), createdAt, at))
                         .toList();
         return withIndexes(changed).withHistory(recorded);
     }

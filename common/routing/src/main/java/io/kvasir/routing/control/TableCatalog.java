@@ -31,7 +31,6 @@ public final class TableCatalog {
 
     private final MapCache cache;
     private final ControlPlaneClient controlPlane;
-    private final LeaderBuildCheck leaderBuild;
     private final LongSupplier nanoTime;
     private final ConcurrentHashMap<TableName, CompletableFuture<Table>> lookups =
             new ConcurrentHashMap<>();
@@ -40,7 +39,6 @@ public final class TableCatalog {
     public TableCatalog(MapCache cache, ControlPlaneClient controlPlane, LongSupplier nanoTime) {
         this.cache = cache;
         this.controlPlane = controlPlane;
-        this.leaderBuild = new LeaderBuildCheck(controlPlane);
         this.nanoTime = nanoTime;
     }
 
@@ -80,9 +78,8 @@ public final class TableCatalog {
     public <Q, R> CompletableFuture<R> call(
             MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
         boolean write = AdminMethods.isWrite(method);
-        return leaderBuild
-                .check(request, deadline)
-                .thenCompose(checked -> controlPlane.call(method, request, write, deadline))
+        return controlPlane
+                .call(method, request, write, deadline)
                 .thenApply(reply -> {
                     keep(request, reply);
                     return reply;

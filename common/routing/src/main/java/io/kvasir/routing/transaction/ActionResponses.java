@@ -1,6 +1,5 @@
 package io.kvasir.routing.transaction;
 
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
@@ -37,12 +36,6 @@ record ActionResponses(List<StepOutcome> outcomes) {
     static boolean isAccepted(StepOutcome outcome) {
         return outcome instanceof StepOutcome.Responded responded
                 && responded.reply().getAccepted();
-    }
-
-    /// Whether the response shows that all nodes support `Step.Commit` and wait for locks.
-    static boolean hasCommitStep(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Responded responded
-                && Level.ofWire(responded.reply().getLevel()).has(Level.COMMIT_STEP);
     }
 
     /// The failure of the first part that got no response.

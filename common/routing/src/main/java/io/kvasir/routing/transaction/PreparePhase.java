@@ -87,13 +87,10 @@ final class PreparePhase {
     }
 
     /// Continues after a round, until one is rejected or the attempt can commit.
-    ///
-    /// @param hasCommitStep whether the cluster supports `Step.Commit`
-    Protocol<ActionResponses> after(List<StepOutcome> replies, boolean hasCommitStep) {
+    Protocol<ActionResponses> after(List<StepOutcome> replies) {
         ActionResponses responses = add(replies);
-        if (responses.areAccepted() && responded < (hasCommitStep ? toLock : parts.size())) {
-            return Protocol.send(nextRound(), Within.DEADLINE)
-                    .then(more -> after(more, hasCommitStep));
+        if (responses.areAccepted() && responded < toLock) {
+            return Protocol.send(nextRound(), Within.DEADLINE).then(this::after);
         }
         if (responses.areConflictsOnly() || responses.failure().isPresent() || rest().isEmpty()) {
             return new Done<>(responses);

@@ -199,7 +199,7 @@ public final class TransactionCoordinator {
                 record.isPresent() && record.get().getState() == TransactRecord.State.PENDING;
         Protocol<ActionResponses> rounds =
                 pending
-                        ? phase.after(outcomes.getLast(), ActionResponses.hasCommitStep(begun))
+                        ? phase.after(outcomes.getLast())
                         : new Done<>(phase.add(outcomes.getLast()));
         return rounds.then(responses -> {
             List<PreparedKey> locks = responses.locks(state.transaction());
@@ -341,14 +341,10 @@ public final class TransactionCoordinator {
     }
 
     /// Whether a retry after a conflict is allowed, which normally takes a token from the budget.
-    /// It is free if the failed attempt could not wait for all its locks: a first attempt, or one
-    /// on nodes without lock queues. It is also free after a stalled lock, which is a sign of a
-    /// delayed holder and not of contention.
+    /// It is free after a first attempt, which could not wait for all its locks. It is also free
+    /// after a stalled lock, which is a sign of a delayed holder and not of contention.
     private boolean isWithinBudget(CoordinatorState state, ActionResponses responses) {
-        return state.made() == 0
-                || responses.outcomes().stream().noneMatch(ActionResponses::hasCommitStep)
-                || responses.metStalledLock()
-                || budget.tryRetry();
+        return state.made() == 0 || responses.metStalledLock() || budget.tryRetry();
     }
 
     /// Recovers the abandoned transactions that lock the items, starting at index `from`.

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
@@ -44,7 +43,6 @@ class TransactionProtocolTest {
                     Optional.of(TransactActionResult.newBuilder().setLockVersion(5).build()));
 
     private final List<Step> requested = new ArrayList<>();
-    private Level level = Level.FIRST;
     private final Transaction transaction =
             new Transaction(
                     List.of(
@@ -219,23 +217,32 @@ class TransactionProtocolTest {
                         false,
                         step ->
                                 step instanceof Step.Decide
+                                                && requested.stream()
+                                                        .anyMatch(each ->
+                                                                each instanceof Step.Decide decide
+                                                                        && decide.commit())
                                         ? new StepOutcome.Failed(
                                                 RequestFailure.of(
                                                         ErrorCode.OUTCOME_UNKNOWN, "lost"),
                                                 true)
-                                        : fine(step));
+                                        : lockingAll(step));
         assertEquals(ErrorCode.OUTCOME_UNKNOWN, code(outcome));
+    }
+
+    /// Rejects the commit step, so that the next attempt locks all items and then decides.
+    private StepOutcome lockingAll(Step step) {
+        return step instanceof Step.Commit ? failed(ErrorCode.LIMIT_EXCEEDED) : fine(step);
     }
 
     @Test
     void theDecisionNamesTheLocksThatWereTaken() {
-        write(false, this::fine);
+        write(false, this::lockingAll);
         Step.Decide decide =
                 requested.stream()
                         .filter(Step.Decide.class::isInstance)
                         .map(Step.Decide.class::cast)
-                        .findFirst()
-                        .orElseThrow();
+                        .toList()
+                        .getLast();
         assertTrue(decide.commit());
         assertTrue(decide.locks().stream().allMatch(lock -> lock.version() == 5));
     }
@@ -320,7 +327,6 @@ class TransactionProtocolTest {
 
     @Test
     void itemsInTheRecordsPartitionAreNeverLocked() {
-        level = Level.COMMIT_STEP;
         assertInstanceOf(Committed.class, write(false, this::fine));
         assertEquals(List.of(HIGH), keys(Step.Prepare.class));
         assertEquals(List.of(LOW), keys(Step.Commit.class));
@@ -328,7 +334,6 @@ class TransactionProtocolTest {
 
     @Test
     void cancellationAlsoReportsTheConditionsInTheRecordsPartition() {
-        level = Level.COMMIT_STEP;
         var outcome =
                 write(
                         false,
@@ -345,7 +350,6 @@ class TransactionProtocolTest {
     @ParameterizedTest
     @EnumSource(names = {"WRONG_PARTITION", "LIMIT_EXCEEDED"})
     void commitThatFitsNoSingleEntryFallsBackToLockingAllItems(ErrorCode rejection) {
-        level = Level.COMMIT_STEP;
         assertInstanceOf(
                 Committed.class,
                 write(false, step -> step instanceof Step.Commit ? failed(rejection) : fine(step)));
@@ -354,7 +358,6 @@ class TransactionProtocolTest {
 
     @Test
     void commitInDoubtReleasesNothingWithoutTheRecord() {
-        level = Level.COMMIT_STEP;
         var lost =
                 new StepOutcome.Failed(RequestFailure.of(ErrorCode.WRONG_PARTITION, "split"), true);
         var outcome =
@@ -370,7 +373,6 @@ class TransactionProtocolTest {
 
     @Test
     void lastingContentionUsesUpTheRetryBudget() {
-        level = Level.COMMIT_STEP;
         var coordinator = new TransactionCoordinator(keys -> true, new SplittableRandom(1));
         int calls = 200;
         for (int i = 0; i < calls; i++) {
@@ -392,13 +394,6 @@ class TransactionProtocolTest {
                 .toList();
     }
 
-    private StepOutcome withLevel(StepOutcome outcome) {
-        return outcome instanceof StepOutcome.Responded(var reply, var action)
-                ? new StepOutcome.Responded(
-                        reply.toBuilder().setLevel(level.value()).build(), action)
-                : outcome;
-    }
-
     private TransactionOutcome write(boolean together, Function<Step, StepOutcome> responses) {
         return run(
                 new TransactionCoordinator(keys -> together, new SplittableRandom(1))
@@ -417,7 +412,7 @@ class TransactionProtocolTest {
                     List<List<StepOutcome>> outcomes = new ArrayList<>();
                     for (Step step : send.steps()) {
                         requested.add(step);
-                        StepOutcome outcome = withLevel(responses.apply(step));
+                        StepOutcome outcome = responses.apply(step);
                         outcomes.add(step.parts().stream().map(part -> outcome).toList());
                     }
                     at = send.following().apply(outcomes);

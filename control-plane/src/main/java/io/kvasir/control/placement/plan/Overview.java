@@ -6,7 +6,6 @@ import io.kvasir.control.observed.NodeReport;
 import io.kvasir.control.observed.PartitionLoad;
 import io.kvasir.control.observed.ReplicaReport;
 import io.kvasir.control.state.PartitionEntry;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.PartitionId;
@@ -256,15 +255,10 @@ public final class Overview {
         return report == null ? 0 : report.capacity().cpuLoad().orElse(0);
     }
 
-    /// Whether a replica of the partition may move to a node.
+    /// Whether a node may receive a replica of the partition: none is assigned to it, and any
+    /// earlier one is gone from both the node and the group's configuration. A replica that started
+    /// empty while still a member could not catch up.
     public boolean mayReceive(NodeId node, PartitionEntry entry) {
-        return mayRestoreTo(node, entry) && !needsUpgradeFor(node, entry);
-    }
-
-    /// Whether a node may receive a replica that the partition lacks: none is assigned to it, and
-    /// any earlier one is gone from both the node and the group's configuration. A replica that
-    /// started empty while still a member could not catch up.
-    public boolean mayRestoreTo(NodeId node, PartitionEntry entry) {
         return !entry.isOn(node)
                 && snapshot.observed().replica(node, entry.id()).isEmpty()
                 && !isMember(node, entry)
@@ -275,16 +269,6 @@ public final class Overview {
         return snapshot.observed().group(entry.id()).stream()
                 .flatMap(group -> group.members().stream())
                 .anyMatch(member -> member.node().equals(node) && !isLost(member));
-    }
-
-    /// Whether the node may have held the partition before, and runs a build that forgets the term
-    /// and log position of a removed replica. Adding that replica again could split the group.
-    public boolean needsUpgradeFor(NodeId node, PartitionEntry entry) {
-        @Nullable NodeView standing = standings.get(node);
-        @Nullable NodeReport report = standing == null ? null : standing.report();
-        return report != null
-                && !report.level().has(Level.TOMBSTONES)
-                && !entry.formation().startsInitialMembers();
     }
 
     /// Whether the partition fits on the node's disk along with the data still to arrive; true if

@@ -123,7 +123,7 @@ public final class NodeEvacuation {
             draft.reject(
                     entry.id(),
                     from,
-                    "no live, upgraded node without a replica of it has capacity for one more and"
+                    "no live node without a replica of it has capacity for one more and"
                             + " is ready to receive it");
             return;
         }

@@ -280,9 +280,8 @@ public final class ReplicaRepair {
         return targets.take(zone -> !zones.contains(zone), _ -> true, mayHold(entry));
     }
 
-    /// The nodes that may get the new replica. They include nodes that still run an older release,
-    /// because such a node must get its replicas back after it has lost its disk.
+    /// The nodes that may get the new replica.
     private Predicate<Node> mayHold(PartitionEntry entry) {
-        return node -> overview.mayRestoreTo(node.id(), entry);
+        return node -> overview.mayReceive(node.id(), entry);
     }
 }

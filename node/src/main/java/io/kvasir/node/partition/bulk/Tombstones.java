@@ -2,7 +2,6 @@ package io.kvasir.node.partition.bulk;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.PartitionState;
@@ -37,22 +36,6 @@ public final class Tombstones {
         return encode(
                 Space.TOMBSTONE.key(globalKey),
                 new Tombstone(stamp, isDated ? writtenAt : stamp.version()));
-    }
-
-    /// Returns the mutations with their tombstones in the format of a cluster level.
-    public static List<Mutation> atLevel(Level level, List<Mutation> mutations) {
-        return level.has(Level.DATED_TTL_TOMBSTONES)
-                ? mutations
-                : mutations.stream().map(Tombstones::undated).toList();
-    }
-
-    private static Mutation undated(Mutation mutation) {
-        if (mutation instanceof Mutation.Put(Bytes key, Bytes value)
-                && Space.TOMBSTONE.holds(key)) {
-            Stamp stamp = decode(key, value).stamp();
-            return encode(key, new Tombstone(stamp, stamp.version()));
-        }
-        return mutation;
     }
 
     private static Mutation.Put encode(Bytes key, Tombstone tombstone) {

@@ -1,7 +1,6 @@
 package io.kvasir.node.partition.log;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.node.partition.format.ByteReader;
 import io.kvasir.node.partition.format.ByteWriter;
@@ -65,14 +64,7 @@ public record Entry(
                 };
     }
 
-    /// Encodes with all features that this build supports.
     public byte[] encode() {
-        return encode(Level.OF_BUILD);
-    }
-
-    /// @param level the cluster feature version, so that every replica can decode the entry
-    public byte[] encode(Level level) {
-        boolean dated = level.has(Level.DATED_DELETES);
         int bytes = HEADER_BYTES_MAX + Math.toIntExact(encodedBytesMax(mutations));
         NewImageDeduplicator item = new NewImageDeduplicator();
         ByteWriter writer = new ByteWriter(bytes).octet(FORMAT);
@@ -81,7 +73,7 @@ public record Entry(
         for (Mutation mutation : mutations) {
             switch (mutation) {
                 case Mutation.Put put -> write(writer, put, item.sharedBytes(put));
-                case Mutation.Delete(Bytes key, long version) when dated && version != 0 ->
+                case Mutation.Delete(Bytes key, long version) when version != 0 ->
                         writer.octet(DATED_DELETE).bytes(key).fixed64(version);
                 case Mutation.Delete(Bytes key, _) -> writer.octet(DELETE).bytes(key);
                 case Mutation.DeleteRange(Bytes start, Bytes end) ->

@@ -56,7 +56,7 @@ public final class Maintenance {
     /// entry, so that all later evaluations use them.
     public static List<Mutation> setRules(
             PartitionState state, KeyspaceId keyspace, TableRules assigned) {
-        return setRules(state, keyspace, assigned, Level.FIRST);
+        return setRules(state, keyspace, assigned, Level.MINIMUM);
     }
 
     /// Also starts the refreshes of [IndexedTtl] that the level allows, so that the rules are not

@@ -1,7 +1,6 @@
 package io.kvasir.node.partition.split;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -65,10 +64,10 @@ import java.util.TreeMap;
 public final class Splits {
     private Splits() {}
 
-    /// Returns the split entry of a partition without counts, using all features of this build.
+    /// Returns the split entry of a partition without counts.
     public static List<Mutation> split(
             PartitionState state, Epoch epoch, Bytes at, PartitionId child, List<Member> peers) {
-        return split(state, epoch, at, child, peers, List.of(), Level.OF_BUILD);
+        return split(state, epoch, at, child, peers, List.of());
     }
 
     /// Returns the mutations of the split entry.
@@ -77,7 +76,6 @@ public final class Splits {
     ///   over
     /// @param at the first key of the child
     /// @param counts the split's changes to the table counts
-    /// @param level the cluster feature version, so that every replica can decode the entry
     /// @return empty if the split no longer applies to the partition
     public static List<Mutation> split(
             PartitionState state,
@@ -85,8 +83,7 @@ public final class Splits {
             Bytes at,
             PartitionId child,
             List<Member> peers,
-            List<Mutation> counts,
-            Level level) {
+            List<Mutation> counts) {
         KeyRange range = state.range();
         if (!state.epoch().equals(epoch)
                 || !range.contains(at)
@@ -103,9 +100,7 @@ public final class Splits {
                         peers,
                         LogPosition.NONE,
                         0,
-                        // 0 keeps the manifest in its first format, which has no time, for older
-                        // servers.
-                        level.has(Level.TABLE_RULES) ? Math.max(1, state.hybridTime()) : 0,
+                        Math.max(1, state.hybridTime()),
                         List.of(),
                         new TreeMap<>(),
                         Phase.SEED);

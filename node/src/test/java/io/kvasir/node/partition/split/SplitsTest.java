@@ -3,7 +3,6 @@ package io.kvasir.node.partition.split;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.key.KeyRange;
@@ -129,18 +128,9 @@ class SplitsTest {
                 .isEqualTo(early.child(early.pendingSplits().getFirst()));
     }
 
-    @Test
-    void omitsSplitTimeWhileFirstReleaseMustReadManifest() {
-        assertThat(afterSplit(0, Level.FIRST).pendingSplits().getFirst().bornAt()).isZero();
-    }
-
     private PartitionState afterSplit(long locksOfTheChild) {
-        return afterSplit(locksOfTheChild, Level.OF_BUILD);
-    }
 
-    private PartitionState afterSplit(long locksOfTheChild, Level level) {
-        List<Mutation> mutations =
-                Splits.split(whole, Epoch.FIRST, CUT, CHILD, PEERS, List.of(), level);
+        List<Mutation> mutations = Splits.split(whole, Epoch.FIRST, CUT, CHILD, PEERS, List.of());
         PartitionState locked =
                 whole.after(new LogPosition(4, 10), locking(locksOfTheChild), r -> 0);
         Entry entry = new Entry(4, 1, locked.numberWithin(4), Epoch.FIRST, 8, mutations);

@@ -47,7 +47,6 @@ public final class FakeControlPlane implements AutoCloseable {
     private final Map<String, Table> tables = new ConcurrentHashMap<>();
     private final AtomicInteger describes = new AtomicInteger();
     private final AtomicInteger watched = new AtomicInteger();
-    private volatile Level build = Level.OF_BUILD;
     private volatile @Nullable String leaderElsewhere;
     private final AtomicReference<@Nullable ErrorCode> rejection = new AtomicReference<>();
     private volatile MapUpdate current;
@@ -66,11 +65,6 @@ public final class FakeControlPlane implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /// Sets the level of the build that this control plane reports.
-    public void runBuild(Level level) {
-        build = level;
     }
 
     public String address() {
@@ -120,7 +114,7 @@ public final class FakeControlPlane implements AutoCloseable {
                 DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
             observer.onNext(
                     DescribeClusterResponse.newBuilder()
-                            .setBuildLevel(build.value())
+                            .setBuildLevel(Level.OF_BUILD.value())
                             .addAllPartitions(
                                     current.getPartitionsList().stream()
                                             .map(each ->
