@@ -11,8 +11,8 @@ public interface SnapshotMembers {
     /// the state, so that no crash leaves a state without its members.
     ///
     /// @param position the position of the snapshot
-    /// @param membership the sender's [ReplicatedLog#membershipAt] that position; empty if it sent
-    ///   none, as releases up to 0.5.0 do
-    /// @throws IOException if the membership is corrupt; the snapshot must then be discarded
+    /// @param membership the sender's [ReplicatedLog#membershipAt] that position
+    /// @throws IOException if the membership is corrupt or empty; the snapshot must then be
+    ///   discarded
     void save(LogPosition position, Bytes membership) throws IOException;
 }

@@ -40,11 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// is durable, it starts at 20 with {a}, and its log has whatever it knew beyond that. If it
 /// crashes afterwards, it starts at 90 with {a, b, c}.
 ///
-/// Releases up to 0.5.0 send no configuration with a snapshot. They store only the newest one that
-/// they have seen, which may come from a leader's notification of a snapshot. Such a configuration
-/// is *assumed* for the state, and marked by the term 0. It may be later than the state's own,
-/// which is safe: a majority of those members has the entries that the replica lacks, and will not
-/// elect it.
+/// Releases up to 0.5.0 stored only the newest configuration that they had seen, which may come
+/// from a leader's notification of a snapshot. Such a configuration is *assumed* for the state, and
+/// marked by the term 0. It may be later than the state's own, which is safe: a majority of those
+/// members has the entries that the replica lacks, and will not elect it.
 final class AppliedMembers {
     /// The number of older records that are kept besides the one for the durable state. A snapshot
     /// that was begun just before a flush needs the members at its own, earlier index.
@@ -63,18 +62,6 @@ final class AppliedMembers {
     private volatile NavigableMap<Long, LogEntryProto> history = new TreeMap<>();
 
     private @Nullable Configurations configurations;
-
-    /// The configuration in the latest snapshot notification, and the term of its sender.
-    private @Nullable LogEntryProto notified;
-
-    private long notifiedTerm;
-
-    /// A snapshot without a membership, from its arrival until Ratis resumes from it or it fails.
-    private @Nullable Assumption assumption;
-
-    /// @param before the history without the assumed record
-    private record Assumption(
-            long index, NavigableMap<Long, LogEntryProto> before, boolean installed) {}
 
     /// @param initialMembers empty for a replica that joined later, or has installed a snapshot
     /// @param base the index up to which the state came from a seed or a snapshot
@@ -106,13 +93,15 @@ final class AppliedMembers {
                     if (!content.plain()) {
                         content.entries().forEach(entry -> stored.put(entry.getIndex(), entry));
                     } else if (index > 0) {
-                        assume(stored, content.entries().getLast(), index);
+                        LogEntryProto last = content.entries().getLast();
+                        long at = Math.min(last.getIndex(), index);
+                        stored.put(at, last.toBuilder().setTerm(ASSUMED).setIndex(at).build());
                     }
                 });
         history = stored;
         openedIndex = index;
-        // Drop the assumed records that are ahead of the state. Each was saved for a snapshot whose
-        // installation a crash interrupted.
+        // Drop the assumed records that are ahead of the state. Release 0.6.0 saved each for a
+        // snapshot whose installation a crash interrupted.
         NavigableMap<Long, LogEntryProto> confirmed = new TreeMap<>(stored);
         confirmed.tailMap(index, false).values().removeIf(entry -> entry.getTerm() == ASSUMED);
         save(confirmed);
@@ -171,76 +160,25 @@ final class AppliedMembers {
 
     /// Saves the membership of a snapshot that is about to replace the state.
     ///
-    /// @throws IOException if it is corrupt, if neither the snapshot nor a notification had one, or
-    ///   if the replica was removed
+    /// @throws IOException if it is corrupt or missing, or if the replica was removed
     synchronized void arrived(LogPosition snapshot, Bytes membership) throws IOException {
-        if (membership.length() > 0) {
-            LogEntryProto entry = ConfigurationFile.decode(membership.array()).entries().getLast();
-            NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
-            // The snapshot's configuration is the last one up to the snapshot's index, so any
-            // record between the two is wrong and is dropped.
-            next.subMap(entry.getIndex(), true, snapshot.index(), true).clear();
-            next.put(entry.getIndex(), entry);
-            save(next);
-        } else if (notified != null) {
-            assumption = new Assumption(snapshot.index(), history, false);
-            assumeNotified(assumption, notified);
-        } else {
+        if (membership.length() == 0) {
             throw new IOException("the snapshot at " + snapshot + " came without its members");
         }
-        ownership.require();
-    }
-
-    /// Records the configuration in a leader's snapshot notification. It matters only to a snapshot
-    /// without a membership, whose last notification is the best guess.
-    synchronized void notified(long leaderTerm, LogEntryProto entry) {
-        LogEntryProto last = notified;
-        if (last == null
-                || leaderTerm > notifiedTerm
-                || (leaderTerm == notifiedTerm && entry.getIndex() > last.getIndex())) {
-            notified = entry;
-            notifiedTerm = leaderTerm;
-            if (assumption != null) {
-                assumeNotified(assumption, entry);
-            }
-        }
-    }
-
-    private void assumeNotified(Assumption pending, LogEntryProto entry) {
-        NavigableMap<Long, LogEntryProto> next = new TreeMap<>(pending.before());
-        assume(next, entry, pending.index());
+        LogEntryProto entry = ConfigurationFile.decode(membership.array()).entries().getLast();
+        NavigableMap<Long, LogEntryProto> next = new TreeMap<>(history);
+        // The snapshot's configuration is the last one up to the snapshot's index, so any
+        // record between the two is wrong and is dropped.
+        next.subMap(entry.getIndex(), true, snapshot.index(), true).clear();
+        next.put(entry.getIndex(), entry);
         save(next);
-        if (pending.installed()) {
-            use(pending.index());
-        }
-    }
-
-    /// Adds a record that holds for the state at an index. It never replaces a known one.
-    private static void assume(
-            NavigableMap<Long, LogEntryProto> records, LogEntryProto entry, long stateIndex) {
-        long index = Math.min(entry.getIndex(), stateIndex);
-        records.putIfAbsent(index, entry.toBuilder().setTerm(ASSUMED).setIndex(index).build());
+        ownership.require();
     }
 
     /// The snapshot has replaced the state.
     synchronized void installed(LogPosition snapshot) {
-        if (assumption != null) {
-            assumption = new Assumption(assumption.index(), assumption.before(), true);
-        }
+
         use(snapshot.index());
-    }
-
-    /// The installation has failed, and the state is unchanged.
-    synchronized void notInstalled() {
-        if (assumption != null) {
-            save(assumption.before());
-            assumption = null;
-        }
-    }
-
-    /// Ratis continues with the entries after the snapshot.
-    synchronized void resumed() {
-        assumption = null;
     }
 
     private void use(long stateIndex) {

@@ -391,9 +391,9 @@ final class StateMachineAdapter extends BaseStateMachine
         return copied;
     }
 
-    /// Records the sender and the configuration of a snapshot notification, and returns it for
-    /// Ratis without that configuration. A replica's members must come from its own state and log.
-    /// The leader's configuration may be uncommitted, or outdated if the notification was delayed.
+    /// Records the sender of a snapshot notification, and returns it for Ratis without its
+    /// configuration. A replica's members must come from its own state and log. The leader's
+    /// configuration may be uncommitted, or outdated if the notification was delayed.
     InstallSnapshotRequestProto notified(InstallSnapshotRequestProto notification) {
         RaftServer.Division own = division;
         if (own == null || notification.getLeaderTerm() < own.getInfo().getCurrentTerm()) {
@@ -405,11 +405,6 @@ final class StateMachineAdapter extends BaseStateMachine
             RaftPeer peer = LogProtoUtils.toRaftConfiguration(configuration).getPeer(sender);
             notifier =
                     peer == null ? null : new Member(RatisNames.replica(sender), peer.getAddress());
-            try {
-                members.notified(notification.getLeaderTerm(), configuration);
-            } catch (RuntimeException e) {
-                fail("saving its members", e);
-            }
         }
         return continuing(
                 notification.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
@@ -484,7 +479,6 @@ final class StateMachineAdapter extends BaseStateMachine
             return installed;
         } catch (IOException e) {
             copied = SnapshotProgress.WAITING;
-            members.notInstalled();
             listener.notInstalled();
             throw e;
         }
@@ -515,7 +509,6 @@ final class StateMachineAdapter extends BaseStateMachine
         // Ratis has taken the snapshot, and may begin the next before `reinitialize`.
         installation = null;
         taken = true;
-        members.resumed();
         paused = true;
     }
 

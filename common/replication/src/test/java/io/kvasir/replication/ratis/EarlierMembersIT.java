@@ -207,18 +207,16 @@ final class EarlierMembersIT {
     }
 
     @Test
-    void keepsTheNotifiedMembersIfAnEarlierReleaseSendsTheSnapshot() {
+    void rejectsASnapshotWithoutItsMembers() {
         TestCluster.Node source = source();
         source.state.membershipAt = _ -> Bytes.EMPTY;
-        install(source, with(source.member(), Z));
-        LogPosition snapshot = node.state.position();
-        var next = new ScriptedLeader(cluster.group, Z, 21);
+        var leader = new ScriptedLeader(cluster.group, source.member(), 20);
+        leader.notify(node, 0, leader.configuration(100, with(source.member(), Z), List.of()));
 
-        next.append(node, snapshot, next.write(snapshot.index() + 1));
-
-        assertThat(voters()).isEqualTo(with(source.member(), Z));
-        restart();
-        assertThat(voters()).isEqualTo(with(source.member(), Z));
+        assertThatThrownBy(() ->
+                        ((RatisLog) node.log).adapter().install(source.member(), LogPosition.NONE))
+                .hasMessageContaining("without its members");
+        assertThat(voters()).isEqualTo(with(X));
     }
 
     /// The uncommitted entries of a deposed leader, which reach beyond the snapshot.
