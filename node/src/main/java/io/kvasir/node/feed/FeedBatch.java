@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// The index updates that one turn of a feed has read from the store, and the progress that their
 /// delivery makes. Reading blocks on disk I/O.
 final class FeedBatch {
-    private static final int RECORDS_MAX = 4000;
+    static final int RECORDS_MAX = 4000;
 
     private final FedIndex fed;
+    private final int recordsMax;
     private final FeedRound round;
     private FeedProgress progress;
     private int records;
@@ -32,15 +33,16 @@ final class FeedBatch {
     /// Whether the batch filled up before the end of the change log.
     private boolean isCutShort;
 
-    private FeedBatch(FedIndex fed, FeedProgress from) {
+    private FeedBatch(FedIndex fed, FeedProgress from, int recordsMax) {
+        this.recordsMax = recordsMax;
         this.fed = fed;
         this.round = fed.newRound();
         this.progress = from;
     }
 
     /// Reads the next change records, and the current state of their items.
-    static FeedBatch ofChanges(FedIndex fed, FeedProgress from) {
-        FeedBatch batch = new FeedBatch(fed, from);
+    static FeedBatch ofChanges(FedIndex fed, FeedProgress from, int recordsMax) {
+        FeedBatch batch = new FeedBatch(fed, from, recordsMax);
         fed.changeLog().scan(from.changes(), Tier.DISK, batch::addChange);
         batch.progress = from.withChanges(batch.nextPosition());
         batch.coveredVersion =
@@ -79,7 +81,7 @@ final class FeedBatch {
     ///
     /// @param hasClients whether requests would wait behind a large batch
     static FeedBatch ofBackfill(FedIndex fed, FeedProgress from, boolean hasClients) {
-        FeedBatch batch = new FeedBatch(fed, from);
+        FeedBatch batch = new FeedBatch(fed, from, RECORDS_MAX);
         KeyRange owned = fed.state().range().intersection(GlobalKey.keyspaceRange(fed.table()));
         KeyRange unread = new KeyRange(from.backfillFrom().orElseThrow(), null);
         KeyRange rest = owned == null ? null : owned.intersection(unread);
@@ -121,7 +123,7 @@ final class FeedBatch {
     }
 
     boolean isFull() {
-        return records >= RECORDS_MAX || round.isFull();
+        return records >= recordsMax || round.isFull();
     }
 
     /// All changes up to this version are in this batch or an earlier one; 0 for a backfill.

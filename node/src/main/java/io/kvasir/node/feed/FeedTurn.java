@@ -58,6 +58,7 @@ final class FeedTurn {
     ///
     /// @param nanoTime the monotonic clock
     /// @param delayMs an artificial delay of changes; 0 except in tests
+    /// @param recordsMax the change records of one batch
     record Shared(
             SlowParts slow,
             FeedLag lag,
@@ -66,7 +67,8 @@ final class FeedTurn {
             BackgroundPacer pacer,
             Executor threads,
             LongSupplier nanoTime,
-            long delayMs) {}
+            long delayMs,
+            int recordsMax) {}
 
     /// @param part null for a turn that covers all parts except the slow ones
     FeedTurn(Shared feed, FedIndex fed, OpenSession session, @Nullable SlowPart part) {
@@ -80,7 +82,7 @@ final class FeedTurn {
 
     /// Delivers the next changes. If there are none, it continues a backfill instead.
     CompletableFuture<Next> changes() {
-        FeedBatch batch = FeedBatch.ofChanges(fed, progress);
+        FeedBatch batch = FeedBatch.ofChanges(fed, progress, feed.recordsMax);
         feed.lag.setBehindSince(part, batch.behindSinceMs());
         // An empty position means that the feed was rewound to the start of the log. It must
         // advance even if there are no records here, or replicas that still have old records could

@@ -102,7 +102,8 @@ final class IndexFeed {
             LongSupplier nanoTime,
             BooleanSupplier logIsFull,
             Supplier<Level> level,
-            long delayMs) {
+            long delayMs,
+            int recordsMax) {
         this.replica = replica;
         this.table = table;
         this.index = index;
@@ -117,7 +118,15 @@ final class IndexFeed {
         this.entries = new FeedEntries(replica, table, index, nanoTime.getAsLong());
         this.shared =
                 new FeedTurn.Shared(
-                        slow, lag, watermark, pressure, pacer, threads, nanoTime, delayMs);
+                        slow,
+                        lag,
+                        watermark,
+                        pressure,
+                        pacer,
+                        threads,
+                        nanoTime,
+                        delayMs,
+                        recordsMax);
     }
 
     Replica replica() {

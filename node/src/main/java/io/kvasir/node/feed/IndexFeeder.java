@@ -68,6 +68,7 @@ public final class IndexFeeder implements IndexBarriers {
     private final Semaphore slowTurnPermits = new Semaphore(FAILING_IN_FLIGHT_MAX);
     private final LongSupplier logBytesMax;
     private final Duration lag;
+    private volatile int batchRecordsMax = FeedBatch.RECORDS_MAX;
     private volatile boolean logIsFull;
     private volatile Level sweptLevel;
     private final AtomicLong measuredNanos;
@@ -119,6 +120,11 @@ public final class IndexFeeder implements IndexBarriers {
         this.sweptLevel = replicas.level();
         this.measuredNanos = new AtomicLong(nanoTime.getAsLong());
         replicas.onIndexChanges(this::feed);
+    }
+
+    /// Makes the batches of later feeds smaller, so that a simulation's few changes fill them.
+    public void limitBatches(int recordsMax) {
+        batchRecordsMax = recordsMax;
     }
 
     /// Drops the feeds of removed replicas, and starts those of replicas that predate this feeder.
@@ -241,7 +247,8 @@ public final class IndexFeeder implements IndexBarriers {
                         nanoTime,
                         this::logIsFull,
                         replicas::level,
-                        lag.toMillis());
+                        lag.toMillis(),
+                        batchRecordsMax);
         Task task = new Task(new Id(replica.partition(), index), table, feed, nanoTime.getAsLong());
         tasks.computeIfAbsent(replica, _ -> new ConcurrentHashMap<>())
                 .computeIfAbsent(table, _ -> new ArrayList<>())

@@ -34,6 +34,7 @@ public final class ShardReader {
     public static final int STREAM = 1;
     private static final Duration PAUSE_MAX = Duration.ofMillis(300);
     private static final int LIMIT_MAX = 20;
+    private static final int SMALL_PAGE_BYTES_MAX = 1000;
 
     private final SimulatedNodes nodes;
     private final KeyspaceId table;
@@ -170,6 +171,8 @@ public final class ShardReader {
                         .setShard(shard.id())
                         .setFrom(from)
                         .setLimit(1 + random.nextInt(LIMIT_MAX))
+                        .setBytesMax(
+                                random.nextBoolean() ? 0 : 1 + random.nextInt(SMALL_PAGE_BYTES_MAX))
                         .build();
         StorageService service = nodes.service(node).orElse(null);
         ReadChangesResponse response = service == null ? null : send(service, request);

@@ -58,6 +58,8 @@ public class FeatureRun extends TransactionScenario {
     private static final Duration MACHINE_ERROR = Duration.ofDays(1);
     private static final Duration SLOW_MERGE = Duration.ofMillis(1200);
     private static final Duration DISK_DELAY_MAX = Duration.ofMillis(200);
+    private static final List<Duration> APPLY_DELAYS_MAX =
+            List.of(Duration.ofMillis(30), Duration.ofMillis(150), Duration.ofMillis(900));
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration SWEEPS = Duration.ofSeconds(1);
 
@@ -129,12 +131,17 @@ public class FeatureRun extends TransactionScenario {
                 .add(weight(SimulatedFault.CRASHES, 2), this::crashOrRestart)
                 .add(weight(SimulatedFault.ISOLATION, 1), nodes.cluster::isolate)
                 .add(
-                        weight(SimulatedFault.CRASHES, 1) + weight(SimulatedFault.ISOLATION, 2),
+                        weight(SimulatedFault.CRASHES, 1)
+                                + weight(SimulatedFault.ISOLATION, 2)
+                                + weight(SimulatedFault.SLOW_APPLIES, 1),
                         _ -> nodes.heal())
                 .add(mix.has(Feature.TTL) ? 4 : 0, _ -> clocks.skip(TTL_STEP))
                 .add(weight(SimulatedFault.ELECTIONS, 3), this::elect)
                 .add(weight(SimulatedFault.WRONG_MACHINE_CLOCK, 1), this::stepMachineClock)
-                .add(weight(SimulatedFault.WRONG_CLUSTER_TIME, 3), this::stepClusterTime);
+                .add(weight(SimulatedFault.WRONG_CLUSTER_TIME, 3), this::stepClusterTime)
+                .add(
+                        weight(SimulatedFault.SLOW_APPLIES, 4),
+                        node -> nodes.cluster.delayApplying(node, any(APPLY_DELAYS_MAX)));
     }
 
     private int weight(SimulatedFault fault, int weight) {

@@ -36,6 +36,8 @@ import java.util.function.Function;
 final class Feeds {
     private static final Duration TURN_DELAY_MAX = Duration.ofNanos(500_000);
 
+    private static final int SMALL_BATCH_RECORDS_MAX = 3;
+
     private final FeatureRun run;
     private final Map<String, Feeding> feeding = new TreeMap<>();
 
@@ -84,6 +86,9 @@ final class Feeds {
                         nodes.simulation::nanoTime,
                         () -> 0,
                         Duration.ZERO);
+        if (run.mix.has(SimulatedFault.SMALL_BATCHES)) {
+            feeder.limitBatches(run.random().nextInt(1, SMALL_BATCH_RECORDS_MAX + 1));
+        }
         feeding.put(name, new Feeding(replicas, feeder));
         nodes.readIndexBy(name, feeder);
         return feeder;

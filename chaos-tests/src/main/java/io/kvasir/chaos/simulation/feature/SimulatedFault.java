@@ -9,7 +9,7 @@ enum SimulatedFault {
     /// Routers' messages are lost, or delayed by seconds.
     LOST_MESSAGES,
     DYING_ROUTERS,
-    /// Reads and transactions are throttled, and locks linger after a commit.
+    /// Requests are throttled, and locks linger after a commit.
     THROTTLING,
     /// The updates of global indexes are lost, late and duplicated.
     FAULTY_FEEDS,
@@ -24,5 +24,11 @@ enum SimulatedFault {
     /// The leftovers of a split are usually still there when partitions merge.
     RARE_SWEEPS,
     /// Hours pass between rounds, so that streams and change logs are trimmed.
-    IDLE_HOURS
+    IDLE_HOURS,
+    /// A node applies its entries late. As a leader, it then has many in flight. As a follower, it
+    /// serves reads from before a split.
+    SLOW_APPLIES,
+    /// The feeds of global indexes end their batches after a few records, also within a
+    /// transaction.
+    SMALL_BATCHES
 }

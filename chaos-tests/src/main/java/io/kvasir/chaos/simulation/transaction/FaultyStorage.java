@@ -20,6 +20,8 @@ import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
+import io.kvasir.proto.internal.v1.WriteRequest;
+import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +76,10 @@ final class FaultyStorage implements SimulatedNodes.Front {
                 unary(
                         StorageGrpc.getTransactMethod(),
                         (request, reply) -> transact(node, service, request, reply)));
+        methods.add(
+                unary(
+                        StorageGrpc.getWriteMethod(),
+                        (request, reply) -> write(service, request, reply)));
         return methods;
     }
 
@@ -117,6 +123,17 @@ final class FaultyStorage implements SimulatedNodes.Front {
         ReadResponse.Builder all = response.toBuilder();
         throttled.forEach(at -> all.addItems(at, StoredItem.newBuilder().setThrottled(THROTTLED)));
         return all.build();
+    }
+
+    /// A throttled retry says nothing about the attempt before it.
+    private void write(
+            StorageService service, WriteRequest request, StreamObserver<WriteResponse> reply) {
+        if (scenario.chance(scenario.routerFaults.throttling())) {
+            simulation.count("a write is throttled");
+            respond(reply, WriteResponse.newBuilder().setError(THROTTLED).build());
+        } else {
+            service.write(request, reply);
+        }
     }
 
     private void transact(

@@ -5,8 +5,10 @@ import io.kvasir.model.cluster.StorageId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.Member;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +28,7 @@ public final class SimulatedCluster {
     private final TreeMap<ReplicaId, TreeMap<GroupId, ReplicaDisk>> disks = new TreeMap<>();
     private final TreeMap<ReplicaId, TreeSet<GroupId>> removed = new TreeMap<>();
     private final TreeSet<String> blocked = new TreeSet<>();
+    private final Map<String, Duration> applyDelaysMax = new HashMap<>();
     private int storages;
 
     public SimulatedCluster(Simulation simulation, ClusterOptions options) {
@@ -126,8 +129,20 @@ public final class SimulatedCluster {
         }
     }
 
+    /// Makes a node's replicas apply their entries late, until [#heal]. They still acknowledge and
+    /// vote at once.
+    public void delayApplying(String node, Duration delayMax) {
+        simulation.trace("slow " + node);
+        applyDelaysMax.put(node, delayMax);
+    }
+
+    Duration applyDelayMax(String node) {
+        return applyDelaysMax.getOrDefault(node, options.applyDelayMax());
+    }
+
     public void heal() {
         simulation.trace("heal");
+        applyDelaysMax.clear();
         blocked.clear();
     }
 

@@ -460,7 +460,7 @@ final class SimulatedReplica implements ReplicatedLog {
         }
         applying = true;
         later(
-                delay(options().applyDelayMax().toNanos()),
+                delay(cluster.applyDelayMax(member.replica().node().value()).toNanos()),
                 () -> {
                     applying = false;
                     for (int i = 0; i < APPLIED_AT_ONCE_MAX && canApply(); i++) {
