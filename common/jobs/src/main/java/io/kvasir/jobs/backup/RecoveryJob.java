@@ -205,16 +205,7 @@ public final class RecoveryJob implements JobHandler {
         if (isCollectionDue(state) && collectAndCount(archive, state, lease)) {
             return JobResult.DELETED;
         }
-        // The table can have been left to IdleRecoveryJob only if its last segment had no changes.
-        // The time that it was idle is then added to that segment.
-        boolean mayHaveIdled =
-                state.getLogBytesPerMs() == 0
-                        && !state.hasScan()
-                        && !state.hasSegment()
-                        && !known.getDeleted();
-        if (mayHaveIdled) {
-            archive.commitIdleSpan();
-        }
+        commitIdleSpan(archive, state);
         if (live.isEmpty()) {
             captures.scans().delete(lease);
             captures.logs().delete(lease);
@@ -241,6 +232,17 @@ public final class RecoveryJob implements JobHandler {
             context.tables().releaseDeleted(live.get().definition(), lease.caller());
         }
         return next;
+    }
+
+    /// Adds the time for which the table was left to [IdleRecoveryJob] to its last segment. That
+    /// can have happened only if this segment had no changes.
+    private static void commitIdleSpan(TableArchive archive, RecoveryJobState.Builder state) {
+        if (state.getLogBytesPerMs() == 0
+                && !state.hasScan()
+                && !state.hasSegment()
+                && !state.getStatus().getDeleted()) {
+            archive.commitIdleSpan();
+        }
     }
 
     /// Whether an idle table needs nothing. After a start, the job's state may be that of a disk
@@ -510,6 +512,8 @@ public final class RecoveryJob implements JobHandler {
                             ? Math.min(horizon, state.getSegment().getCopy().getTo())
                             : horizon;
         } else {
+            // Without its idle time, the table's history could seem to have expired.
+            commitIdleSpan(archive, state);
             lease.checkpoint(state.clearScan().clearSegment().build());
         }
         TableArchive.Remains remains =

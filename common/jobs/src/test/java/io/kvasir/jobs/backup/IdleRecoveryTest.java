@@ -171,6 +171,21 @@ class IdleRecoveryTest {
     }
 
     @Test
+    void switchingOffKeepsATableWhoseLastManifestIsOlderThanItsPeriod() {
+        now = now.plus(Duration.ofDays(7).plusMinutes(61));
+        jobs.get(IdleRecoveryJob.KIND, "main")
+                .flatMap(jobs::acquire)
+                .orElseThrow()
+                .run(new IdleRecoveryJob(context));
+        long idleMs = context.nowMs() - 1;
+
+        put(1, 0);
+        rounds(2);
+
+        assertThat(windows().getLast().getToMs()).isEqualTo(idleMs);
+    }
+
+    @Test
     void aChangeThatNoRouterWatchedIsArchived() {
         put(1, 3);
         rounds(1);
