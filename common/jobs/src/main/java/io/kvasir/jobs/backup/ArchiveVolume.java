@@ -121,7 +121,10 @@ final class ArchiveVolume {
                             + directory
                             + " is empty, although this cluster has written to it. Mount its volume, or create any file in it to start a new archive there");
         }
-        if (found.isPresent() && (isMap || known.isPresent())) {
+        // Content without an identity is a volume that was mounted after this router's first write.
+        if (found.isPresent()
+                ? isMap || known.isPresent()
+                : known.isPresent() && !isUsed && !directory.isBare()) {
             seen = found;
         }
         return seen;

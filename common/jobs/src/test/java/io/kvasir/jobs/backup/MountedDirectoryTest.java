@@ -97,6 +97,18 @@ class MountedDirectoryTest {
         assertThat(jobs.list("archive", "")).isEmpty();
     }
 
+    @Test
+    void clusterWithoutJobsTakesAVolumeThatIsMountedLate() throws IOException {
+        Path mount = parent.resolve("mount");
+        try (Archives running = open(mount)) {
+            running.get("").store().put("maps/a", new byte[1]);
+            unmount(mount);
+            new DirectoryObjectStore(mount).put("backups/a", new byte[1]);
+
+            assertThat(running.get("").store().list("backups/")).hasSize(1);
+        }
+    }
+
     /// The volume leaves before each step of a write that creates two directories.
     @Test
     void writeInFlightLeavesNothingInTheMountPoint() throws IOException {
