@@ -20,6 +20,7 @@ public record StoreProbe(ObjectStore store, String directory, String revision) {
     /// Some stores accept only one write per second to a key.
     private static final Duration REWRITE_PAUSE = Duration.ofMillis(1100);
 
+    private static final int PAGE_KEYS = 1000;
     private static final byte[] FIRST = {1};
     private static final byte[] SECOND = {2, 2};
 
@@ -70,6 +71,10 @@ public record StoreProbe(ObjectStore store, String directory, String revision) {
         require(holds(own, SECOND), "does not return the new content of a replaced object");
         // With the probe there are two objects, so this listing has a second page.
         require(store.firstKeys(directory, 1).size() == 1, "does not list a directory in pages");
+        List<String> later = store.keysAfter(directory, key(), PAGE_KEYS);
+        require(
+                later.contains(own) && later.equals(later.stream().sorted().toList()),
+                "does not list the keys after a given one, in their order");
         int start = directory.lastIndexOf('/', directory.length() - 2) + 1;
         require(
                 store.directories(directory.substring(0, start))
