@@ -141,7 +141,7 @@ final class BackupAges {
                 stalled.add(table.name().value());
             }
         }
-        problems = problems(unconfigured, stalled, states);
+        problems = problems(unconfigured, stalled, states, jobs.values());
         publish(continuous, archivedMs, recovered, latest);
     }
 
@@ -150,7 +150,10 @@ final class BackupAges {
     }
 
     private List<HealthProblem> problems(
-            List<String> unconfigured, List<String> stalled, List<RecoveryJobState> states) {
+            List<String> unconfigured,
+            List<String> stalled,
+            List<RecoveryJobState> states,
+            Collection<Job> jobs) {
         List<HealthProblem> found = new ArrayList<>();
         if (!unconfigured.isEmpty()) {
             found.add(
@@ -171,14 +174,19 @@ final class BackupAges {
         }
         List<RecoveryStatus> statuses = states.stream().map(RecoveryJobState::getStatus).toList();
         Reverts.ofTables(statuses, context.nowMs()).ifPresent(found::add);
-        failingExpiry(states).ifPresent(found::add);
+        failingExpiry(jobs).ifPresent(found::add);
         return found;
     }
 
-    /// Only a warning, because no data is at risk until the archive is full.
-    private static Optional<HealthProblem> failingExpiry(List<RecoveryJobState> states) {
+    /// Only a warning, because no data is at risk until the archive is full. It covers deleted
+    /// tables too.
+    private static Optional<HealthProblem> failingExpiry(Collection<Job> jobs) {
         List<RecoveryJobState> failing =
-                states.stream().filter(state -> state.getFailedCollections() > 1).toList();
+                jobs.stream()
+                        .filter(job -> job.kind().equals(RecoveryJob.KIND))
+                        .map(RecoveryJob::state)
+                        .filter(state -> state.getFailedCollections() > 1)
+                        .toList();
         if (failing.isEmpty()) {
             return Optional.empty();
         }
