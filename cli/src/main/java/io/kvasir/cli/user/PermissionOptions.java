@@ -1,5 +1,6 @@
 package io.kvasir.cli.user;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Policy;
@@ -32,6 +33,13 @@ final class PermissionOptions {
     private List<String> tables = new ArrayList<>();
 
     @Option(
+            names = "--console",
+            negatable = true,
+            description =
+                    "Let the user open the console, and see there the tables of its preset, or those of --table.")
+    private @Nullable Boolean console;
+
+    @Option(
             names = "--policy",
             paramLabel = "FILE",
             description = "Attach a copy of this IAM policy. Repeatable.")
@@ -48,19 +56,28 @@ final class PermissionOptions {
         return preset != null && !preset.equals("admin") && tables.isEmpty();
     }
 
+    boolean isEmpty() {
+        return preset == null
+                && tables.isEmpty()
+                && console == null
+                && files.isEmpty()
+                && tags.isEmpty();
+    }
+
     /// Returns the members of a user that the options set.
     ///
-    /// @param previous the tables of the preset if the options name none; empty for all
-    ObjectNode members(List<String> previous) {
+    /// @param current the user's policies so far
+    ObjectNode members(JsonNode current) {
+        List<String> own = tables.isEmpty() ? Presets.tables(current) : tables;
         ObjectNode user = JsonNodeFactory.instance.objectNode();
-        if (!tables.isEmpty() && (preset == null || preset.equals("admin"))) {
+        if (!tables.isEmpty()
+                && (preset == null ? !Boolean.TRUE.equals(console) : preset.equals("admin"))) {
             throw new InvalidArgumentException(
-                    "--table requires --allow read-write, stream-consumer or read-only");
+                    "--table requires --allow read-write, stream-consumer or read-only, or --console");
         }
         tags.forEach((key, value) -> user.withObjectProperty("tags").put(key, value));
         if (preset != null) {
-            user.withObjectProperty("policies")
-                    .set(preset, Presets.policy(preset, tables.isEmpty() ? previous : tables));
+            user.withObjectProperty("policies").set(preset, Presets.policy(preset, own));
         }
         for (Path file : files) {
             String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", "");
@@ -71,6 +88,26 @@ final class PermissionOptions {
                         "two policies are named '" + name + "'; rename " + file);
             }
         }
+        setConsole(user, current, own);
         return user;
+    }
+
+    /// On its own, `--console` or `--no-console` keeps the user's other policies. Without either,
+    /// access to the console follows a new preset to its tables.
+    private void setConsole(ObjectNode user, JsonNode current, List<String> own) {
+        if (console != null && !user.has("policies")) {
+            user.set("policies", current.isObject() ? current.deepCopy() : user.objectNode());
+            user.withObjectProperty("policies").remove(Presets.CONSOLE);
+        }
+        boolean isWanted =
+                console == null ? preset != null && current.has(Presets.CONSOLE) : console;
+        if (!isWanted || user.path("policies").has("admin")) {
+            return;
+        }
+        if (preset == null && tables.isEmpty() && Presets.tables(user.path("policies")).isEmpty()) {
+            throw new InvalidArgumentException(
+                    "--console needs the user's tables; pass --allow or --table, or --table '*' for all");
+        }
+        user.withObjectProperty("policies").putIfAbsent(Presets.CONSOLE, Presets.console(own));
     }
 }

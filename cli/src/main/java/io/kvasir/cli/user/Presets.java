@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.Actions;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.User;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -15,6 +16,9 @@ import java.util.stream.Stream;
 
 /// The policies behind `--allow`. They are written to the users file, where they can be edited.
 final class Presets {
+    /// The name of the policy behind `--console`.
+    static final String CONSOLE = "view-console";
+
     /// A wildcard before the end would also match the index names of other tables.
     private static final Pattern TABLE = Pattern.compile("[\\w.-]{1,255}\\*?|\\*");
 
@@ -57,16 +61,38 @@ final class Presets {
                 .toList();
     }
 
+    /// The policy behind `--console`.
+    ///
+    /// @param tables names, or prefixes followed by `*`; empty for all
+    static JsonNode console(List<String> tables) {
+        ObjectNode policy = JsonNodeFactory.instance.objectNode().put("Version", "2012-10-17");
+        ObjectNode statement =
+                policy.withArrayProperty("Statement")
+                        .addObject()
+                        .put("Effect", "Allow")
+                        .put("Action", Actions.VIEW_CONSOLE);
+        if (tables.isEmpty() || tables.contains("*")) {
+            statement.put("Resource", "*");
+        } else {
+            tables.forEach(table -> statement.withArrayProperty("Resource").add(arn(table)));
+        }
+        return policy;
+    }
+
+    private static String arn(String table) {
+        if (!TABLE.matcher(table).matches()) {
+            throw new InvalidArgumentException(
+                    "--table '" + table + "' must be a table name, or a prefix followed by *");
+        }
+        return TABLES + table;
+    }
+
     private static ObjectNode forItems(String actions, List<String> tables) {
         ObjectNode policy = JsonNodeFactory.instance.objectNode().put("Version", "2012-10-17");
         allow(policy, "List", LIST).put("Resource", "*");
         ArrayNode resources = allow(policy, "Items", actions).putArray("Resource");
         for (String table : tables) {
-            if (!TABLE.matcher(table).matches()) {
-                throw new InvalidArgumentException(
-                        "--table '" + table + "' must be a table name, or a prefix followed by *");
-            }
-            resources.add(TABLES + table).add(TABLES + table + "/*");
+            resources.add(arn(table)).add(arn(table) + "/*");
         }
         return policy;
     }

@@ -61,7 +61,7 @@ public final class UserCommand {
         if (!name.equals(Identity.ANONYMOUS)) {
             user.putArray("keys").add(AccessKey.generate().toJson());
         }
-        user.setAll(permissions.members(List.of()));
+        user.setAll(permissions.members(user.path("policies")));
         Consumer<ObjectNode> add =
                 users -> {
                     if (users.replace(name, user) != null) {
@@ -88,9 +88,9 @@ public final class UserCommand {
             @Mixin PermissionOptions permissions,
             @Parameters(paramLabel = "NAME") String name)
             throws IOException {
-        if (permissions.members(List.of()).isEmpty()) {
+        if (permissions.isEmpty()) {
             throw new InvalidArgumentException(
-                    "nothing to change; pass --allow, --policy or --tag");
+                    "nothing to change; pass --allow, --policy, --console or --tag");
         }
         List<String> warnings = new ArrayList<>();
         Users result =
@@ -105,7 +105,7 @@ public final class UserCommand {
                                         name
                                                 + " now has access to all tables; limit it with --table");
                             }
-                            ObjectNode members = permissions.members(tables);
+                            ObjectNode members = permissions.members(user.path("policies"));
                             warnings.addAll(lostRestrictions(name, user, members));
                             user.setAll(members);
                         });

@@ -398,16 +398,27 @@ class ConsoleBrowserIT extends ConsoleDriver {
         until("nodes.rows.length > 300");
     }
 
+    /// The pages offer the reader no change, and the router denies one all the same.
     private void denyTheReadersChanges() throws Exception {
         logIn("reader", "localhost");
         go("tables/Orders/items");
         press("Open");
-        deleteOpenItem();
-        see("dialog [role=alert]", "reader", "dynamodb:DeleteItem");
-        go("tables/Orders");
-        press("Delete table");
-        confirm("Orders", "Delete");
-        see("dialog [role=alert]", "reader", "dynamodb:DeleteTable");
+        see("dialog", "Close");
+        assertThat(text("body")).doesNotContain("Create item", "Save", "Delete");
+        assertThat(
+                        failure(
+                                "DeleteItem",
+                                "{ table: 'Orders', key: { attributes: { id: { s: 'a' } } } }"))
+                .contains("reader", "dynamodb:DeleteItem");
+        assertThat(failure("DeleteTable", "{ table: 'Orders' }"))
+                .contains("reader", "dynamodb:DeleteTable");
+    }
+
+    private String failure(String method, String request) throws Exception {
+        return browser.evaluate(
+                        "import('/console/api.js').then(({ call }) => call('%s', %s)).catch((failure) => failure.message)"
+                                .formatted(method, request))
+                .asText();
     }
 
     private void deleteOpenItem() throws Exception {

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvasir.access.user.UsersDocument;
+import io.kvasir.cli.Kvasir;
 import io.kvasir.cli.console.Browser;
 import io.kvasir.cli.console.ConsoleDriver;
+import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.BulkDelete;
 import io.kvasir.client.DeleteItem;
 import io.kvasir.client.KvasirClient;
@@ -19,13 +23,19 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.HealthReport;
+import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.URLEncoder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -60,6 +70,8 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
     private final SequencedMap<String, LoopbackMachine> machines = new TreeMap<>();
 
     private Map.Entry<String, String> adminKey;
+    private Map.Entry<String, String> clerkKey;
+    private Path files;
 
     /// The owner's client on the first machine.
     private KvasirClient client;
@@ -93,6 +105,8 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
                     assertThat(health.getProblemsList())
                             .noneMatch(each -> each.getCode().equals("one-copy"));
                 });
+        files = directory;
+        addClerk();
     }
 
     private LoopbackMachine add(Path directory) throws Exception {
@@ -251,6 +265,11 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
             go(page);
             until("!main.innerText.includes('Loading')");
         }
+
+        // The router's text names tables.
+        logIn(survivor, "clerk", clerkKey);
+        see("#problems", "the cluster reports no-leader", String.join(", ", lost));
+        assertThat(document("cluster")).doesNotContain("without a leader");
     }
 
     private void seeLost(String list, String survivor, List<String> lost) {
@@ -286,11 +305,169 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
     /// @param key an access key id and its secret
     private void logIn(String machine, String user, Map.Entry<String, String> key)
             throws Exception {
+        // A browser keeps one login for each origin.
+        String host = user.equals("admin") ? "127.0.0.1" : "localhost";
         int port = MachineSettings.stored(machines.get(machine).directory()).port(Port.HTTP);
         browser.visit(
-                "https://%s:%s@127.0.0.1:%d/console/login"
-                        .formatted(key.getKey(), URLEncoder.encode(key.getValue(), UTF_8), port));
-        until("location.port === '" + port + "' && !location.hash");
+                "https://%s:%s@%s:%d/console/login"
+                        .formatted(
+                                key.getKey(),
+                                URLEncoder.encode(key.getValue(), UTF_8),
+                                host,
+                                port));
+        until("location.host === '" + host + ":" + port + "' && !location.hash");
         see("#user", user);
+    }
+
+    /// Adds a user who may do everything, except on the table `Payroll`.
+    private void addClerk() throws Exception {
+        Path policy =
+                Files.writeString(
+                        files.resolve("no-payroll.json"),
+                        """
+                        {"Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"}, {"Effect": "Deny",
+                          "Action": "*", "Resource": "arn:aws:dynamodb:us-east-1:123456789012:table/Payroll"}]}
+                        """);
+        List<String> key =
+                changeClerk("add clerk --policy " + policy)
+                        .lines()
+                        .map(line -> line.split("=", 2)[1])
+                        .toList();
+        clerkKey = Map.entry(key.get(0), key.get(1));
+    }
+
+    @Test
+    void aUserSeesWhatThePolicyAllows() throws Exception {
+        client.admin()
+                .changeSettings(
+                        ChangeSettingsRequest.newBuilder().putSet("slow-request", "1ms").build());
+        List<String> jobs = new ArrayList<>();
+        for (String table : List.of("Catalogue", "Payroll")) {
+            client.createTable(table, KeySchema.of("id", KeyType.S));
+            IntStream.range(0, 30).forEach(id -> put(table, id));
+            jobs.add(client.bulk().delete(BulkDelete.allItems(table).maxWriteUnits(1)).getId());
+        }
+        try {
+            logIn("machine-1", "admin", adminKey);
+            for (String name :
+                    List.of("cluster", "tables", "heat", "partitions", "events", "routers")) {
+                eventually(() -> assertThat(loadingPayroll(name)).contains("Payroll"));
+            }
+            eventually(() ->
+                    assertThat(loadingPayroll("traffic?table=Payroll"))
+                            .containsPattern("\"writes\":\\[[^]]*[1-9]"));
+            // One of them is the leader, and the others forward their requests to it.
+            for (String machine : machines.keySet()) {
+                logIn(machine, "clerk", clerkKey);
+                seeNothingOfPayroll();
+            }
+            seeTheActionsOfAWriter(jobs.getFirst());
+            changeClerk("update clerk --allow read-only --table Catalogue --console");
+            seeOnlyTheCatalogueAndNoActions(jobs.getFirst());
+        } finally {
+            jobs.forEach(id -> client.bulk().cancel(id));
+            client.admin()
+                    .changeSettings(
+                            ChangeSettingsRequest.newBuilder().addReset("slow-request").build());
+        }
+    }
+
+    /// Runs `kvasir user` on a file, which takes no process, and copies the user to the cluster.
+    private String changeClerk(String command) throws Exception {
+        Path file = files.resolve("users.json");
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Screen screen = Screen.plain(new PrintStream(out, true, UTF_8), System.err);
+        assertThat(Kvasir.run(screen, ("user " + command + " --file " + file).split(" "))).isZero();
+        var read = client.admin().users();
+        ObjectNode users = UsersDocument.parse(read.getDocument());
+        users.withObjectProperty("users")
+                .set("clerk", UsersDocument.parse(Files.readString(file)).at("/users/clerk"));
+        client.admin()
+                .putUsers(
+                        PutUsersRequest.newBuilder()
+                                .setVersion(read.getVersion())
+                                .setDocument(users.toString())
+                                .build());
+        return out.toString(UTF_8);
+    }
+
+    private void seeNothingOfPayroll() throws Exception {
+        for (String name :
+                List.of(
+                        "cluster",
+                        "tables",
+                        "tables?contains=pay",
+                        "heat",
+                        "partitions",
+                        "partitions?id=p1",
+                        "events",
+                        "routers",
+                        "servers",
+                        "node?name=machine-1",
+                        "actions")) {
+            assertThat(loadingPayroll(name)).as(name).doesNotContain("Payroll", "\"error\"");
+        }
+        assertThat(document("table?name=Payroll"))
+                .isEqualTo(document("table?name=Absent").replace("Absent", "Payroll"));
+        assertThat(document("traffic?table=Payroll"))
+                .doesNotContainPattern("\"writes\":\\[[^]]*[1-9]");
+        // These sum up Payroll with other tables.
+        assertThat(List.of(document("traffic"), document("latency")))
+                .allMatch(each -> each.contains("on all tables"));
+        assertThat(document("partitions")).contains("\"partitions\":[]");
+        assertThat(document("heat")).contains("\"rows\":[]").doesNotContainPattern("\\[\\[\\d");
+        assertThat(document("cluster")).contains("Catalogue").doesNotContain("\"shared\"");
+    }
+
+    private void seeTheActionsOfAWriter(String job) throws Exception {
+        see("#operations", "Catalogue", job);
+        assertThat(text("body"))
+                .contains("only some tables")
+                .doesNotContain("Payroll", "NaN", "may be old");
+        go("operations");
+        see("#bulk", "Catalogue");
+        assertThat(text("main")).doesNotContain("Payroll");
+        go("tables/Catalogue");
+        see("main", "Delete table", "Create backup");
+        go("tables/Payroll");
+        see("#notice", "there is no table");
+        go("tables");
+        see("main", "Catalogue", "Create table");
+        assertThat(text("main")).doesNotContain("Payroll");
+    }
+
+    private void seeOnlyTheCatalogueAndNoActions(String job) throws Exception {
+        eventually(() -> assertThat(document("actions")).isEqualTo("[\"PartiQLSelect\"]"));
+        assertThat(document("tables")).startsWith("{\"tableCount\":1,").contains("Catalogue");
+        assertThat(document("routers")).doesNotContain(job);
+        go("tables/Catalogue/items");
+        press("Open");
+        see("dialog", "Close");
+        assertThat(text("body")).doesNotContain("Create item", "Save", "Delete");
+        for (String page : List.of("tables/Catalogue", "tables", "backups")) {
+            go(page);
+            browser.evaluate(
+                    "import('/console/actions.js').then((module) => Promise.all(['', 'Catalogue'].map(module.allowedActions)))");
+            until("!main.innerText.includes('Loading')");
+            assertThat(text("main")).doesNotContain("Create ", "Delete", "Change");
+        }
+    }
+
+    /// Returns a document after a write, because the figures cover only recent requests.
+    private String loadingPayroll(String name) throws Exception {
+        client.put(
+                PutItem.into(
+                        "Payroll",
+                        Item.of("id", AttributeValue.of("busy"))
+                                .with("padding", AttributeValue.of("x".repeat(100_000)))));
+        return document(name);
+    }
+
+    private String document(String name) throws Exception {
+        return browser.evaluate(
+                        "fetch(location.origin + '/console/api/"
+                                + name
+                                + "').then((response) => response.text())")
+                .asText();
     }
 }

@@ -102,6 +102,31 @@ class UserCommandTest {
     }
 
     @Test
+    void grantsTheConsoleForTheUsersOwnTables() {
+        run(0, "add ann --allow read-write --table Music,app-* --console");
+        run(0, "can ann kvasir:ViewConsole app-1");
+        run(1, "can ann kvasir:ViewConsole Pay");
+
+        run(0, "update ann --allow read-write --table Pay");
+        run(0, "can ann kvasir:ViewConsole Pay");
+        run(1, "can ann kvasir:ViewConsole Music");
+
+        run(0, "update ann --no-console");
+        run(1, "can ann kvasir:ViewConsole Pay");
+        run(0, "update ann --console");
+        run(0, "can ann kvasir:ViewConsole Pay");
+        run(1, "can ann kvasir:ViewConsole");
+        run(0, "can ann PutItem Pay");
+
+        run(0, "add bob --allow read-only --console");
+        run(0, "can bob kvasir:ViewConsole");
+        assertThat(run(2, "add eve --console")).contains("--table");
+        run(0, "add eve --console --table Pay");
+        run(0, "can eve kvasir:ViewConsole Pay");
+        run(1, "can eve GetItem Pay");
+    }
+
+    @Test
     void explainsPresetsAndAttachedPolicies() throws IOException {
         run(0, "add ann --allow read-write --table Music");
         assertThat(run(0, "can ann query Music/index/byYear"))

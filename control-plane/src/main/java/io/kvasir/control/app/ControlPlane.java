@@ -424,7 +424,8 @@ public final class ControlPlane implements AutoCloseable {
         Page.Source pages =
                 config.hasUsers()
                         ? new ConsoleLogin(
-                                console,
+                                console::get,
+                                parts.routers()::accounts,
                                 users(parts, closing),
                                 parts.audit().orElseThrow(),
                                 Clock.systemUTC())
@@ -463,6 +464,7 @@ public final class ControlPlane implements AutoCloseable {
         parts.servers().listRouters(parts.routers()::routers, parts.routers()::problems);
         return new Console(
                 parts.gate(),
+                () -> parts.cluster().snapshot().state(),
                 documents,
                 parts.client()::showConsole,
                 parts.routers(),

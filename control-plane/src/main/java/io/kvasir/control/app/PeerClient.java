@@ -1,5 +1,6 @@
 package io.kvasir.control.app;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -8,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.kvasir.control.app.ControlPlaneConfig.Peer;
 import io.kvasir.control.console.ApiResponse;
+import io.kvasir.control.console.TableFilter;
 import io.kvasir.control.log.StateSource;
 import io.kvasir.model.Bytes;
 import io.kvasir.proto.internal.v1.ControlPeersGrpc;
@@ -93,7 +95,8 @@ final class PeerClient implements StateSource, AutoCloseable {
     }
 
     /// Fetches a console document from the leader.
-    ApiResponse showConsole(String leader, String document, Map<String, String> query) {
+    ApiResponse showConsole(
+            String leader, String document, Map<String, String> query, TableFilter filter) {
         try {
             ShowConsoleResponse shown =
                     stub(directory.voter(leader), CONSOLE_MILLIS_MAX)
@@ -102,7 +105,14 @@ final class PeerClient implements StateSource, AutoCloseable {
                                     ShowConsoleRequest.newBuilder()
                                             .setDocument(document)
                                             .putAllQuery(query)
+                                            .setRestricted(filter.isRestricted())
+                                            .addAllTables(filter.tables().orElse(ImmutableSet.of()))
                                             .build());
+            if (filter.isRestricted() && !shown.getRestricted()) {
+                return ApiResponse.failed(
+                        501,
+                        leader + " is the leader, and cannot hide tables until it is upgraded");
+            }
             return new ApiResponse(shown.getStatus(), Bytes.ofOwned(shown.getJson().toByteArray()));
         } catch (StatusRuntimeException failed) {
             return ApiResponse.failed(503, leader + " is the leader but did not respond");

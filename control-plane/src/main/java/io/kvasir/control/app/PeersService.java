@@ -7,6 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.control.console.ApiResponse;
 import io.kvasir.control.console.Console;
+import io.kvasir.control.console.TableFilter;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.log.StateSource;
 import io.kvasir.model.cluster.ClusterId;
@@ -149,10 +150,16 @@ final class PeersService extends ControlPeersGrpc.ControlPeersImplBase {
 
     @Override
     public void showConsole(ShowConsoleRequest request, StreamObserver<ShowConsoleResponse> reply) {
-        ApiResponse response = console.servePeer(request.getDocument(), request.getQueryMap());
+        TableFilter filter =
+                request.getRestricted()
+                        ? TableFilter.only(request.getTablesList())
+                        : TableFilter.ALL;
+        ApiResponse response =
+                console.servePeer(request.getDocument(), request.getQueryMap(), filter);
         reply.onNext(
                 ShowConsoleResponse.newBuilder()
                         .setStatus(response.status())
+                        .setRestricted(filter.isRestricted())
                         .setJson(UnsafeByteOperations.unsafeWrap(response.json().array()))
                         .build());
         reply.onCompleted();

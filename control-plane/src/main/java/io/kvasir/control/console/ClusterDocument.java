@@ -17,11 +17,13 @@ import io.kvasir.runtime.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The cluster overview document: members, totals, nodes, tables, operations and the last plan's
@@ -71,7 +73,9 @@ record ClusterDocument(
     }
 
     Json json() {
+        List<ClusterOperation> running = shown(operations.running().sequencedValues());
         return Json.object()
+                .putIf(isRestricted(), "restricted", true)
                 .put("at", snapshot.now().toEpochMilli())
                 .put("answeredBy", members.self())
                 .put("leader", members.leader().orElse(""))
@@ -81,8 +85,8 @@ record ClusterDocument(
                 .putAll(nodes())
                 .putAll(tables.json())
                 .put("health", Json.raw(ProtoJson.print(report)))
-                .put("operationsRunning", operations.running().size())
-                .put("operations", latestOperations())
+                .put("operationsRunning", running.size())
+                .put("operations", latestOperations(running))
                 .put("plan", json(plan));
     }
 
@@ -158,18 +162,38 @@ record ClusterDocument(
                         last.map(Figures::replicas)
                                 .orElseGet(() -> snapshot.state().replicasOn(each.node().id())))
                 .putIf(isSeen, "leaders", current.map(Figures::leaders).orElse(0))
-                .putIfPresent("storedBytes", last.map(Figures::stored))
+                .putIfPresent("storedBytes", last.map(Figures::stored).filter(_ -> !isRestricted()))
                 .putIfPresent("diskBytes", disk.map(NodeCapacity::diskBytes))
                 .putIfPresent("diskFreeBytes", disk.map(NodeCapacity::diskFreeBytes))
                 .putIf(cpu.isPresent(), "cpuLoad", cpu.orElse(0))
-                .putIf(isSeen, "readUnits", current.map(Figures::reads).orElse(0.0))
-                .putIf(isSeen, "writeUnits", current.map(Figures::writes).orElse(0.0));
+                .putIf(
+                        isSeen && !isRestricted(),
+                        "readUnits",
+                        current.map(Figures::reads).orElse(0.0))
+                .putIf(
+                        isSeen && !isRestricted(),
+                        "writeUnits",
+                        current.map(Figures::writes).orElse(0.0));
     }
 
-    private List<Json> latestOperations() {
-        return Stream.concat(
-                        operations.running().sequencedValues().stream(),
-                        operations.ended().stream())
+    /// A restricted user gets no figure that sums up tables, and none of the planner's reasons,
+    /// which quote such figures and can name tables.
+    private boolean isRestricted() {
+        return tables.filter().isRestricted();
+    }
+
+    private List<ClusterOperation> shown(Collection<ClusterOperation> all) {
+        Predicate<String> showsPartitions = tables.filter().partitionsIn(snapshot.state());
+        return all.stream()
+                .filter(each ->
+                        each.kind() == ClusterOperation.Kind.BACKFILL
+                                ? tables.filter().shows(each.subject())
+                                : showsPartitions.test(each.subject() + " " + each.goal()))
+                .toList();
+    }
+
+    private List<Json> latestOperations(List<ClusterOperation> running) {
+        return Stream.concat(running.stream(), shown(operations.ended()).stream())
                 .limit(OPERATIONS_SHOWN_MAX)
                 .map(this::json)
                 .toList();
@@ -181,17 +205,20 @@ record ClusterDocument(
                 .put("subject", each.subject())
                 .put("goal", each.goal())
                 .put("step", each.step())
-                .putUnlessEmpty("reason", each.reason())
+                .putUnlessEmpty("reason", isRestricted() ? "" : each.reason())
                 .putIf(each.isInherited(), "inherited", true)
                 .put("begunAt", each.begunAt().toEpochMilli())
                 .putIfPresent("endedAt", each.endedAt().map(Instant::toEpochMilli))
-                .put("bytesDone", each.bytesDone())
-                .put("bytesTotal", each.bytesTotal())
+                .putIf(!isRestricted(), "bytesDone", each.bytesDone())
+                .putIf(!isRestricted(), "bytesTotal", each.bytesTotal())
                 .put("etaMs", each.etaMillis(snapshot.now()));
     }
 
     private Json json(Plan last) {
-        List<Rejection> shown = last.rejections().stream().limit(REJECTIONS_SHOWN_MAX).toList();
+        List<Rejection> shown =
+                last.rejections().stream()
+                        .limit(isRestricted() ? 0 : REJECTIONS_SHOWN_MAX)
+                        .toList();
         return Json.object()
                 .put("tookMs", planning.toNanos() / 1e6)
                 .put("actions", last.actions().size())

@@ -7,10 +7,8 @@ import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.oidc.CodeFlow;
 import io.kvasir.access.oidc.IdentityTokens;
 import io.kvasir.access.oidc.TokenException;
-import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Actions;
-import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
 import io.kvasir.access.role.Session;
 import io.kvasir.access.role.SessionCredentials;
@@ -37,15 +35,29 @@ public final class ConsoleLogin implements Page.Source {
     private static final List<String> LOGIN_PATHS =
             List.of(Console.LOGIN, SingleSignOn.START, CodeFlow.CALLBACK, SingleSignOn.LOGOUT);
 
-    private final Page.Source console;
+    private final Pages console;
+    private final Supplier<List<Account>> accounts;
     private final Supplier<Users> users;
     private final AuditLog audit;
     private final Clock clock;
     private final IdentityTokens tokens = new IdentityTokens();
     private final SecureRandom random = new SecureRandom();
 
-    public ConsoleLogin(Page.Source console, Supplier<Users> users, AuditLog audit, Clock clock) {
+    /// The pages behind the login.
+    @FunctionalInterface
+    public interface Pages {
+        Optional<Page> get(Page.Request request, Viewer viewer);
+    }
+
+    /// @param accounts those of the routers; empty if unknown
+    public ConsoleLogin(
+            Pages console,
+            Supplier<List<Account>> accounts,
+            Supplier<Users> users,
+            AuditLog audit,
+            Clock clock) {
         this.console = console;
+        this.accounts = accounts;
         this.users = users;
         this.audit = audit;
         this.clock = clock;
@@ -66,8 +78,8 @@ public final class ConsoleLogin implements Page.Source {
         boolean isAnonymous =
                 request.authorization().isEmpty() && !hasSession && !LOGIN_PATHS.contains(path);
         if (path.equals(LoginPage.STYLE)
-                || (isAnonymous && decide(current.anonymous(), request).isAllowed())) {
-            return console.get(request);
+                || (isAnonymous && mayLogIn(current.anonymous(), request))) {
+            return console.get(request, viewer(current.anonymous(), request));
         }
         if (!request.secure() && !request.peer().isLoopbackAddress()) {
             // Do not prompt for a key here: the browser would send its secret in plain text.
@@ -111,9 +123,7 @@ public final class ConsoleLogin implements Page.Source {
     private Page finish(SingleSignOn signOn, Page.Request request) {
         SingleSignOn.Login login =
                 signOn.finish(
-                        request,
-                        session -> decide(user(session), request).isAllowed(),
-                        clock.instant());
+                        request, session -> mayLogIn(user(session), request), clock.instant());
         audit.record(
                 new AuditEvent(
                         AuditEvent.Kind.ADMINISTRATION,
@@ -166,17 +176,19 @@ public final class ConsoleLogin implements Page.Source {
         Optional<Page> page = authorized(user.get(), accessKeyId(request), "", request);
         // After a login with a key, delete any session cookie of single sign-on. It would take
         // precedence over the key in later requests.
-        return isLogin && signOn.isPresent() && decide(user.get(), request).isAllowed()
+        return isLogin && signOn.isPresent() && mayLogIn(user.get(), request)
                 ? signOn.map(SingleSignOn::leave)
                 : page;
     }
 
     private Optional<Page> authorized(
             User user, String accessKeyId, String sessionToken, Page.Request request) {
-        Decision decision = decide(user, request);
-        if (decision.isAllowed()) {
-            return console.get(request.by(new Page.Login(user.name(), accessKeyId, sessionToken)));
+        Viewer viewer = viewer(user, request);
+        if (viewer.mayLogIn(clock.instant())) {
+            return console.get(
+                    request.by(new Page.Login(user.name(), accessKeyId, sessionToken)), viewer);
         }
+        Decision decision = viewer.onCluster(clock.instant());
         // The key lacks the permission. The browser forgets it and prompts for another only if the
         // response is a 401 challenge.
         boolean challenges = request.query().containsKey(LoginPage.WITH_KEY);
@@ -192,13 +204,12 @@ public final class ConsoleLogin implements Page.Source {
         return new String(Base64.getDecoder().decode(pair), UTF_8).split(":", 2)[0];
     }
 
-    private Decision decide(User user, Page.Request request) {
-        return user.decide(
-                AccessRequest.builder(Account.DEFAULT, Actions.VIEW_CONSOLE, "*", clock.instant())
-                        .with(ConditionKey.SOURCE_IP, request.peer().getHostAddress())
-                        .with(ConditionKey.SECURE_TRANSPORT, Boolean.toString(request.secure()))
-                        .build(),
-                Optional.empty());
+    private boolean mayLogIn(User user, Page.Request request) {
+        return viewer(user, request).mayLogIn(clock.instant());
+    }
+
+    private Viewer viewer(User user, Page.Request request) {
+        return Viewer.of(user, request, accounts.get());
     }
 
     /// @param user empty if the caller is not authenticated

@@ -66,7 +66,8 @@ final class DataCalls {
             Page.Request request,
             DataAccess access,
             boolean changesTables,
-            RouterLinks routers) {
+            RouterLinks routers,
+            TableFilter filter) {
         if (!DataAccess.isSameOrigin(request)) {
             return ApiResponse.failed(403, "only the console's own page may make this request");
         }
@@ -103,13 +104,9 @@ final class DataCalls {
                                                     .orElse(""))
                                     .setPeer(InetAddresses.toAddrString(request.peer()))
                                     .setSecure(request.secure()));
-            return new ApiResponse(
-                    200,
-                    Bytes.utf8(
-                            "{\"response\":"
-                                    + ProtoJson.print(
-                                            (Message) method.get().parseResponse(output.newInput()))
-                                    + "}"));
+            Message response = (Message) method.get().parseResponse(output.newInput());
+            String shown = ProtoJson.print(new Redactor(filter).response(response));
+            return new ApiResponse(200, Bytes.utf8("{\"response\":" + shown + "}"));
         } catch (RequestFailedException | InvalidArgumentException e) {
             RequestFailure failure = Errors.of(e);
             Json error =

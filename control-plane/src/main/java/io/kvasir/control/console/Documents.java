@@ -39,7 +39,7 @@ public final class Documents {
     private final LongSupplier nanoClock;
     private final SequencedMap<CacheKey, CacheEntry> kept = new LinkedHashMap<>();
 
-    private record CacheKey(String document, Query query, String contains) {}
+    private record CacheKey(String document, Query query, String contains, TableFilter filter) {}
 
     private record CacheEntry(Bytes json, long untilNanos) {}
 
@@ -62,7 +62,7 @@ public final class Documents {
     }
 
     /// @param document the path below `/console/api/`
-    public ApiResponse get(String document, Map<String, String> query) {
+    public ApiResponse get(String document, Map<String, String> query, TableFilter filter) {
         Query termQuery;
         try {
             termQuery = query(query);
@@ -71,7 +71,7 @@ public final class Documents {
         }
         return switch (document) {
             case "cluster", "heat", "partitions", "events", "servers" ->
-                    new ApiResponse(200, cached(new CacheKey(document, termQuery, "")));
+                    new ApiResponse(200, cached(new CacheKey(document, termQuery, "", filter)));
             case "tables" ->
                     new ApiResponse(
                             200,
@@ -79,9 +79,10 @@ public final class Documents {
                                     new CacheKey(
                                             document,
                                             termQuery,
-                                            query.getOrDefault("contains", ""))));
+                                            query.getOrDefault("contains", ""),
+                                            filter)));
             case "node" -> node(query.getOrDefault("name", ""));
-            case "table" -> table(query.getOrDefault("name", ""));
+            case "table" -> table(query.getOrDefault("name", ""), filter);
             default -> ApiResponse.failed(404, "there is no document '" + document + "'");
         };
     }
@@ -101,7 +102,7 @@ public final class Documents {
                 .orElseGet(() -> ApiResponse.failed(404, "there is no node '" + name + "'"));
     }
 
-    private static Optional<TableName> tableName(String name) {
+    static Optional<TableName> tableName(String name) {
         try {
             return Optional.of(new TableName(name));
         } catch (InvalidArgumentException e) {
@@ -109,16 +110,18 @@ public final class Documents {
         }
     }
 
-    private ApiResponse table(String name) {
+    /// A hidden table gets the error of one that does not exist.
+    private ApiResponse table(String name, TableFilter filter) {
         ClusterSnapshot snapshot = cluster.snapshot();
         return tableName(name)
+                .filter(_ -> filter.shows(name))
                 .flatMap(snapshot.state()::table)
-                .map(table -> new ApiResponse(200, tables(snapshot).of(table).bytes()))
+                .map(table -> new ApiResponse(200, tables(snapshot, filter).of(table).bytes()))
                 .orElseGet(() -> ApiResponse.failed(404, "there is no table '" + name + "'"));
     }
 
-    private TablesDocument tables(ClusterSnapshot snapshot) {
-        return new TablesDocument(snapshot, cluster.consumed().at(snapshot.nowNanos()));
+    private TablesDocument tables(ClusterSnapshot snapshot, TableFilter filter) {
+        return new TablesDocument(snapshot, cluster.consumed().at(snapshot.nowNanos()), filter);
     }
 
     private static Query query(Map<String, String> query) {
@@ -165,23 +168,30 @@ public final class Documents {
 
     private Json build(CacheKey requested) {
         ClusterSnapshot snapshot = cluster.snapshot();
+        TableFilter filter = requested.filter();
+        Redactor redactor = new Redactor(filter);
         return switch (requested.document()) {
             case "heat" ->
                     new HeatDocument(
                                     new RangeTables(
                                             snapshot.state().catalog(), recorder.history().busy()),
-                                    recorder.history().columns())
+                                    recorder.history().columns(),
+                                    filter.ranges(snapshot.state()))
                             .json();
             case "servers" ->
                     new ServersDocument(snapshot, gate.voters(), servers.all().toList()).json();
-            case "tables" -> tables(snapshot).containing(requested.contains());
+            case "tables" -> tables(snapshot, filter).containing(requested.contains());
             case "events" ->
                     Json.object()
-                            .put("events", recorder.events().json())
+                            .put(
+                                    "events",
+                                    recorder.events().json(filter.partitionsIn(snapshot.state())))
                             .put(
                                     "slowRequests",
                                     Json.array(
-                                            servers.heartbeats().slowRequests(),
+                                            redactor.shown(
+                                                    servers.heartbeats().slowRequests(),
+                                                    each -> each.getTable()),
                                             each -> Json.raw(ProtoJson.print(each))));
             case "partitions" ->
                     new PartitionsDocument(
@@ -191,13 +201,14 @@ public final class Documents {
                                     new RangeTables(
                                             snapshot.state().catalog(),
                                             cluster.consumed().busy(snapshot.nowNanos())),
-                                    requested.query())
+                                    requested.query(),
+                                    filter)
                             .json();
             default ->
                     new ClusterDocument(
                                     snapshot,
-                                    tables(snapshot),
-                                    servers.health(reconciler.limits()),
+                                    tables(snapshot, filter),
+                                    redactor.health(servers.health(reconciler.limits())),
                                     reconciler.operations(),
                                     reconciler.lastPlan(),
                                     reconciler.planning(),

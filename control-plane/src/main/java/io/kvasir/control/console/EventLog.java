@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The latest events of nodes and leaderships, which the control plane's leader derives from
@@ -118,10 +119,10 @@ final class EventLog {
         }
     }
 
-    /// Newest first.
-    synchronized Json json() {
+    /// The events whose texts pass a test, newest first.
+    synchronized Json json(Predicate<String> isShown) {
         return Json.array(
-                events,
+                events.stream().filter(each -> isShown.test(each.text())).toList(),
                 each ->
                         Json.object()
                                 .put("at", each.atMs())

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// One heat map column: the load of all partitions at one moment, in key order. Beyond `ROWS_MAX`
 /// partitions, neighbours share a row.
@@ -49,6 +50,23 @@ record HeatColumn(Instant at, List<Row> rows) {
         PartitionEntry first = entries.getFirst();
         return new Row(
                 first.range().start(), first.id(), entries.size(), (float) reads, (float) writes);
+    }
+
+    KeyRange range(int row) {
+        return new KeyRange(
+                rows.get(row).start(), row == rows.size() - 1 ? null : rows.get(row + 1).start());
+    }
+
+    /// Returns this column with load only in the rows whose ranges pass a test.
+    HeatColumn only(Predicate<KeyRange> isShown) {
+        List<Row> kept = new ArrayList<>(rows);
+        for (int i = 0; i < rows.size(); i++) {
+            Row row = rows.get(i);
+            if (!isShown.test(range(i))) {
+                kept.set(i, new Row(row.start(), row.first(), row.partitions(), 0, 0));
+            }
+        }
+        return new HeatColumn(at, kept);
     }
 
     /// Projects the units of `from` onto the rows of `to`. The load of a row that has since split

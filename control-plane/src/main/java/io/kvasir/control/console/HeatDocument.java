@@ -3,48 +3,48 @@ package io.kvasir.control.console;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.runtime.json.Json;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /// The heat map document: load over time for the current partitions, in key order.
-record HeatDocument(RangeTables tables, List<HeatColumn> columns) {
-
+///
+/// @param isShown tests a row's range. It also applies to the rows of earlier columns, because a
+///   partition that has split may have held a hidden table.
+record HeatDocument(RangeTables tables, List<HeatColumn> columns, Predicate<KeyRange> isShown) {
     Json json() {
+        List<Integer> rows =
+                IntStream.range(0, columns.isEmpty() ? 0 : columns.getLast().rows().size())
+                        .filter(row -> isShown.test(columns.getLast().range(row)))
+                        .boxed()
+                        .toList();
+        List<HeatColumn> shown = columns.stream().map(column -> column.only(isShown)).toList();
         return Json.object()
                 .put("times", Json.array(columns, column -> column.at().toEpochMilli()))
-                .put("rows", columns.isEmpty() ? List.of() : rows(columns.getLast().rows()))
-                .put("reads", Json.array(columns, column -> units(column, HeatColumn.Kind.READS)))
+                .put("rows", Json.array(rows, this::row))
+                .put(
+                        "reads",
+                        Json.array(shown, column -> units(column, rows, HeatColumn.Kind.READS)))
                 .put(
                         "writes",
-                        Json.array(columns, column -> units(column, HeatColumn.Kind.WRITES)));
+                        Json.array(shown, column -> units(column, rows, HeatColumn.Kind.WRITES)));
     }
 
-    private List<Json> rows(List<HeatColumn.Row> rows) {
-
-        List<Json> json = new ArrayList<>();
-        for (int i = 0; i < rows.size(); i++) {
-            HeatColumn.Row row = rows.get(i);
-            KeyRange range =
-                    new KeyRange(
-                            row.start(), i == rows.size() - 1 ? null : rows.get(i + 1).start());
-            json.add(
-                    Json.object()
-                            .put("first", row.first().toString())
-                            .put("partitions", row.partitions())
-                            .put("start", GlobalKey.shown(range.start()))
-                            .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
-                            .putAll(tables.json(range)));
-        }
-        return json;
+    private Json row(int index) {
+        HeatColumn.Row row = columns.getLast().rows().get(index);
+        KeyRange range = columns.getLast().range(index);
+        return Json.object()
+                .put("first", row.first().toString())
+                .put("partitions", row.partitions())
+                .put("start", GlobalKey.shown(range.start()))
+                .put("end", range.end() == null ? "" : GlobalKey.shown(range.end()))
+                .putAll(tables.json(range));
     }
 
     /// One number per row.
-    private Json units(HeatColumn column, HeatColumn.Kind kind) {
-        long[] units =
-                Arrays.stream(HeatColumn.aligned(column, columns.getLast(), kind))
-                        .mapToLong(Math::round)
-                        .toArray();
+    private Json units(HeatColumn column, List<Integer> rows, HeatColumn.Kind kind) {
+        double[] all = HeatColumn.aligned(column, columns.getLast(), kind);
+        long[] units = rows.stream().mapToLong(row -> Math.round(all[row])).toArray();
         return out -> out.writeArray(units, 0, units.length);
     }
 }

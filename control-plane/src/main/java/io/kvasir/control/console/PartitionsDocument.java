@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// The partitions document: the busiest, largest or first partitions, or a single partition with
 /// the planner's full explanation.
@@ -26,7 +27,8 @@ record PartitionsDocument(
         PlacementLimits limits,
         Plan plan,
         RangeTables tables,
-        Query query) {
+        Query query,
+        TableFilter filter) {
 
     /// @param only a single partition's id; 0 lists partitions in the given order
     /// @param node lists only the partitions with a replica there; empty for all
@@ -47,21 +49,23 @@ record PartitionsDocument(
     private record PartitionRow(PartitionEntry entry, PartitionLoad load, long bytes) {}
 
     Json json() {
+        Predicate<KeyRange> isShown = filter.ranges(snapshot.state());
+        Predicate<PartitionEntry> isListed =
+                entry -> query.selects(entry) && isShown.test(entry.range());
 
         return Json.object()
                 .put(
                         "count",
-                        snapshot.state().partitions().values().stream()
-                                .filter(query::selects)
-                                .count())
-                .put("partitions", Json.array(chosen(), this::json));
+                        snapshot.state().partitions().values().stream().filter(isListed).count())
+                .put("partitions", Json.array(chosen(isListed), this::json));
     }
 
-    private List<PartitionRow> chosen() {
+    private List<PartitionRow> chosen(Predicate<PartitionEntry> isListed) {
         if (query.only() != 0) {
             return snapshot
                     .state()
                     .partition(new PartitionId(query.only()))
+                    .filter(isListed)
                     .map(this::shown)
                     .stream()
                     .toList();
@@ -71,7 +75,7 @@ record PartitionsDocument(
             if (query.order() == Order.KEY && all.size() == query.limit()) {
                 break;
             }
-            if (query.selects(entry)) {
+            if (isListed.test(entry)) {
                 all.add(shown(entry));
             }
         }
@@ -113,7 +117,8 @@ record PartitionsDocument(
                 .put("leader", leader.map(NodeId::value).orElse(""))
                 .put("settled", snapshot.isSettled(entry))
                 .put("replicas", Json.array(entry.replicas(), replica -> json(entry, replica)))
-                .put("whyNot", whyNot);
+                // The reasons quote figures of whole nodes.
+                .put("whyNot", filter.isRestricted() ? List.of() : whyNot);
     }
 
     private Json json(PartitionEntry entry, ReplicaId replica) {

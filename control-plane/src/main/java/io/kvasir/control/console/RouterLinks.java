@@ -14,6 +14,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.kvasir.access.policy.Account;
 import io.kvasir.control.health.CheckedServer;
 import io.kvasir.control.health.RouterSightings;
 import io.kvasir.model.cluster.Level;
@@ -70,6 +71,7 @@ public final class RouterLinks
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final Supplier<Level> clusterLevel;
     private volatile boolean isClosed;
+    private volatile List<Account> accounts = List.of();
 
     public RouterLinks(Supplier<Level> clusterLevel) {
         this.clusterLevel = clusterLevel;
@@ -126,6 +128,25 @@ public final class RouterLinks
                 .map(link ->
                         new CheckedServer(link.shown().getServer(), link.report.getSelfCheck()))
                 .toList();
+    }
+
+    /// The regions and accounts in the ARNs of the routers that have reported last; empty before
+    /// the first report.
+    public List<Account> accounts() {
+        List<Account> reported =
+                reporting()
+                        .map(link -> link.report.getSelfCheck().getSettingsMap())
+                        .filter(settings -> settings.containsKey("dynamodb-region"))
+                        .map(settings ->
+                                new Account(
+                                        settings.getOrDefault("dynamodb-region", ""),
+                                        settings.getOrDefault("dynamodb-account", "")))
+                        .distinct()
+                        .toList();
+        if (!reported.isEmpty()) {
+            accounts = reported;
+        }
+        return accounts;
     }
 
     /// Adds the routers that this control plane has seen to its self-check.

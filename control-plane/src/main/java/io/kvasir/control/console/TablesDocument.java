@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 /// The tables document: size and throughput of each table and global index. `readUnits` and
 /// `writeUnits` are its own; `own` and `shared` sum the partitions that it has alone or with
 /// others.
-record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates> consumed) {
+record TablesDocument(
+        ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates> consumed, TableFilter filter) {
     private static final int TABLES_SHOWN_MAX = 500;
 
     private record Sum(long bytes, double reads, double writes) {
@@ -60,7 +61,8 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
     private JsonObject listing(Predicate<String> isListed) {
         List<TableRow> tables = new ArrayList<>();
         for (TableEntry entry : snapshot.state().tables().values()) {
-            if (isListed.test(entry.table().name().value())) {
+            String name = entry.table().name().value();
+            if (isListed.test(name) && filter.shows(name)) {
                 tables.addAll(shown(entry));
             }
         }
@@ -114,7 +116,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
             long bytes = snapshot.storedBytes(entry.id());
             if (alone) {
                 own = own.plus(bytes, snapshot.load(entry));
-            } else {
+            } else if (!filter.isRestricted()) {
                 shared = shared.plus(bytes, snapshot.load(entry));
             }
         }
@@ -150,7 +152,7 @@ record TablesDocument(ClusterSnapshot snapshot, Map<Integer, ConsumedUnits.Rates
                 .put("readUnits", rates.reads())
                 .put("writeUnits", rates.writes())
                 .put("own", json(each.own()))
-                .put("shared", json(each.shared()));
+                .putIf(!filter.isRestricted(), "shared", json(each.shared()));
     }
 
     private static Json json(Sum sum) {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -162,10 +163,11 @@ final class TrafficHistory {
 
     /// Writes `times` and an array for each series, with null where nothing was measured.
     ///
-    /// @param table empty for the cluster
-    synchronized void write(JsonGenerator json, String table, Instant now) throws IOException {
+    /// @param table the empty string for the cluster; absent for a table without traffic
+    synchronized void write(JsonGenerator json, Optional<String> table, Instant now)
+            throws IOException {
         advance(now);
-        Ring ring = rings.getOrDefault(table, new Ring());
+        Ring ring = table.map(rings::get).orElseGet(Ring::new);
         long first =
                 Arrays.stream(slots)
                         .filter(slot -> slot >= openSlot - SLOTS)

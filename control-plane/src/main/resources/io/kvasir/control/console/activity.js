@@ -36,6 +36,7 @@ const EVENTS = [
 ];
 
 export function activityPage(page) {
+  if (page.isRestricted) return activity(page);
   const latency = grid('latency', LATENCY, 'No item requests in the last minute.');
   page.poll(5000, () => get('latency'), (rows) => latency.show(rows), latency.say);
   return [card('Latency by operation, in the worst 5 s of the last minute', null, latency), activity(page)];

@@ -1,4 +1,5 @@
 /* Backups and point-in-time recovery, of one table or of all. */
+import { offered } from './actions.js';
 import { call, change } from './api.js';
 import { button, card, dialog, field, figure, fill, grid, h, input, pill, progress, quiet, toast } from './dom.js';
 import { bytes, count, moment, plural, span } from './format.js';
@@ -13,7 +14,7 @@ const ROWS_MAX = 50;
 export const backupsPage = (page) => backupCards(page, '');
 
 export function backupCards(page, table) {
-  const action = (key, onClick) => !page.dataDenial && button('Restore', onClick, { 'data-key': key });
+  const action = (needed, source, key, onClick) => !page.dataDenial && offered(button('Restore', onClick, { 'data-key': key }), needed, source);
   const backups = grid('backups', [
     ['Name', (each) => h('p', { title: each.id }, h('strong', {}, each.name || each.id))],
     ['Table', (each) => h('p', {}, each.table?.name)],
@@ -22,7 +23,7 @@ export function backupCards(page, table) {
     ['Archive', (each) => each.archive],
     figure('Items', (each) => each.progress?.items, count),
     figure('Stored', (each) => each.storedBytes, bytes),
-    ['', (each) => each.state === 'AVAILABLE' && action(each.id, () => restore(each.table.name, quiet(`The backup is from ${moment(each.timeMs)}.`), () => ({ backupId: each.id })))],
+    ['', (each) => each.state === 'AVAILABLE' && action('RestoreTableFromBackup', each.table.name, each.id, () => restore(each.table.name, quiet(`The backup is from ${moment(each.timeMs)}.`), () => ({ backupId: each.id })))],
   ], 'No backups.', { rowsMax: ROWS_MAX });
   const recovery = grid('recovery', [
     ['Table', (each) => h('p', {}, h('strong', {}, each.table))],
@@ -30,7 +31,7 @@ export function backupCards(page, table) {
     ['Restorable', windows],
     ['Archive', (each) => each.archive],
     figure('Days', (each) => each.days, count),
-    ['', (each) => each.windows.length > 0 && action(each.tableId, () => restoreToTime(each))],
+    ['', (each) => each.windows.length > 0 && action('RestoreTableToPointInTime', each.table, each.tableId, () => restoreToTime(each))],
   ], ['Off. Turn it on with ', h('code', {}, `kvasir table recovery ${table || 'TABLE'} on`), '.'], { rowsMax: ROWS_MAX });
   let timer;
   const reload = page.poll(IDLE_MS, () => listBackups(table), ({ all, isComplete }) => {
@@ -39,7 +40,8 @@ export function backupCards(page, table) {
     if (all.some((each) => each.state === 'CREATING')) timer = setTimeout(reload, BUSY_MS);
   }, backups.say);
   page.poll(IDLE_MS, () => listRecovery(table), recovery.show, recovery.say);
-  return [!table && scheduleCard(page), card('On-demand backups', !page.dataDenial && button('Create backup', () => createBackup(table).then(reload)), backups), card('Point-in-time recovery', null, recovery)];
+  const creation = !page.dataDenial && offered(button('Create backup', () => createBackup(table).then(reload)), 'CreateBackup', table);
+  return [!table && !page.isRestricted && scheduleCard(page), card('On-demand backups', creation, backups), card('Point-in-time recovery', null, recovery)];
 }
 
 function scheduleCard(page) {

@@ -1,4 +1,5 @@
 /* The console's frame: navigation, polling and the health verdict. */
+import { forgetActions } from './actions.js';
 import { activityPage } from './activity.js';
 import { get } from './api.js';
 import { backupsPage } from './backups.js';
@@ -39,6 +40,7 @@ class Page {
   #life = new AbortController();
   dataDenial = session?.dataDenial;
   tableDenial = session?.tableDenial;
+  isRestricted = session?.restricted;
 
   /* Loads at once and then periodically. Returns a function that loads again now, and supersedes a load in flight. */
   poll(periodMs, load, show, showFailure) {
@@ -121,6 +123,7 @@ function navigate() {
   const [title, build] = name && details.has(section) ? [name, details.get(section)] : PAGES.get(section) ?? ['Overview', overviewPage];
   page?.leave();
   page = new Page();
+  forgetActions();
   dismissDialogs();
   document.querySelectorAll('aside a').forEach((each) => { each.ariaCurrent = each.hash === `#/${section}` ? 'page' : null; });
   document.title = `${title} · Kvasir`;
@@ -158,6 +161,8 @@ start.poll(CLUSTER_MS, () => get('session'), (found) => {
   session = found;
   tell('user', session.user ? `Logged in as ${session.user}` : session.hasUsers && link('/console/login', 'Log in'));
   if (session.canLogOut) byId('user').append(' ', link('/console/logout', 'Log out'));
+  if (session.restricted) tell('scope', 'Your policies show only some tables. Figures and partitions that include others are left out.');
+  else new Page().poll(5000, () => get('latency'), (rows) => { latency = rows; }, () => { latency = []; });
   addEventListener('hashchange', () => {
     navigate();
     byId('title').focus();

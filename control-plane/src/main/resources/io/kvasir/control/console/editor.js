@@ -1,4 +1,5 @@
 /* The dialogs that create, change and delete an item. Each calls `refresh` whenever the listed items may have become old. */
+import { allowedActions } from './actions.js';
 import { call, change } from './api.js';
 import { button, confirmed, dialog, h, input, row, select, toast } from './dom.js';
 import { viewItem } from './results.js';
@@ -63,6 +64,8 @@ export async function createItem(table, refresh) {
 export async function editItem(table, listed, refresh) {
   const key = keyOf(table, listed);
   const target = { table: table.name, key: { attributes: key } };
+  const may = await allowedActions(table.name);
+  if (!may('GetItem')) return viewItem(listed);
   let before;
   try {
     before = await readItem(target);
@@ -73,12 +76,13 @@ export async function editItem(table, listed, refresh) {
     refresh();
     return viewItem(listed, 'The item has been deleted.');
   }
+  if (!may('UpdateItem', 'DeleteItem')) return viewItem(before);
   const names = new Set([...Object.keys(key), ...Object.keys(before).sort()]);
   const fields = attributeFields([...names].map((name) => attribute({ name, type: typeOf(before[name]), value: before[name], isKey: Object.hasOwn(key, name) })));
   const writer = new Writer(refresh);
   await dialog(`Item in ${table.name}`, fields, {
-    Save: () => update(writer, target, before, fields.read()),
-    Delete: () => remove(writer, target, before, refresh),
+    ...may('UpdateItem') && { Save: () => update(writer, target, before, fields.read()) },
+    ...may('DeleteItem') && { Delete: () => remove(writer, target, before, refresh) },
   });
   return writer.close();
 }

@@ -127,7 +127,7 @@ function readHeat() {
     return;
   }
   if (!heat || heat.rows.length === 0) {
-    tell('heat-text', 'no load recorded yet');
+    tell('heat-text', heat?.times.length ? 'no partition holds only tables that you may view' : 'no load recorded yet');
     return;
   }
   const last = heat.times.length - 1;

@@ -1,4 +1,5 @@
 /* Queries and scans of a table or index. */
+import { allowedActions } from './actions.js';
 import { call, get } from './api.js';
 import { button, card, choice, field, fill, form, h, input, quiet, row, select } from './dom.js';
 import { createItem, editItem } from './editor.js';
@@ -14,21 +15,22 @@ export function itemsPage(page, name) {
   if (page.dataDenial) return h('p', { class: 'notice' }, page.dataDenial);
   const content = h('div', { class: 'stack' }, quiet('Loading…'));
   let ready;
-  page.poll(2000, async () => ready ?? get('table', { name }), (found) => {
+  page.poll(2000, async () => ready ?? { ...await get('table', { name }), may: await allowedActions(name) }, (found) => {
     if (ready) return;
     if (found.table.state === 'CREATING') {
       fill(content, h('p', { class: 'notice warn' }, `${name} is being ${found.restored ? 'restored' : 'created'}. Its items appear here when that has finished.`));
       return;
     }
     ready = found;
-    fill(content, explorer(found.table));
-    content.querySelector('form').requestSubmit();
+    fill(content, explorer(found.table, found.may));
+    if (found.may('Scan')) content.querySelector('form').requestSubmit();
   }, (message) => fill(content, h('p', { class: 'notice bad' }, message)));
   return content;
 }
 
-function explorer(table) {
-  let method = 'Scan';
+function explorer(table, may) {
+  const methods = ['Scan', 'Query'].filter((each) => may(each));
+  let [method] = methods;
   const found = results(keysOf(table).map((key) => key.name), (item) => editItem(table, item, found.reload));
   const source = select({ '': 'Table', ...Object.fromEntries(table.indexes.filter((index) => !index.vector).map((index) => [index.name, `Index ${index.name}`])) }, '', { name: 'source', onchange: () => showKeys(method) });
   const direction = select({ '': 'Ascending', backward: 'Descending' });
@@ -60,8 +62,11 @@ function explorer(table) {
     });
   }
   const addFilter = button('Add filter', () => filters.appendChild(condition(FILTER_OPERATORS)).querySelector('input').focus());
-  return [card('Find items', button('Create item', () => createItem(table, found.reload)), form(run,
-    row(choice('Method', { Scan: 'Scan', Query: 'Query' }, method, showKeys), field('Source', source), order), keys, filters,
+  const creation = may('PutItem') && button('Create item', () => createItem(table, found.reload));
+  if (!method) return card('Find items', creation, quiet('Your policies allow neither Scan nor Query on this table.'));
+  showKeys(method);
+  return [card('Find items', creation, form(run,
+    row(choice('Method', Object.fromEntries(methods.map((each) => [each, each])), method, showKeys), field('Source', source), order), keys, filters,
     row(h('button', { class: 'primary' }, 'Run'), addFilter))), found];
 }
 

@@ -38,7 +38,7 @@ export function overviewPage(page) {
     fill(totals);
     nodes.show(stored?.servers.filter((server) => server.role === 'node').map((node) => ({ ...node, address: node.grpcAddress })) ?? [], `The figures are unknown: ${message}.`);
   });
-  return [problems, totals, trafficCharts(page), card('Nodes', link('#/servers', 'All servers'), nodes), heatMap(page),
+  return [problems, totals, !page.isRestricted && trafficCharts(page), card('Nodes', link('#/servers', 'All servers'), nodes), heatMap(page),
     card('Operations in progress', link('#/operations', 'All operations'), runningOperations(page, OPERATIONS_MAX))];
 }
 
@@ -56,9 +56,11 @@ function tiles(cluster) {
     tile('Nodes alive', [cluster.nodes.some((node) => node.health === 'unknown') && '≥ ', count(cluster.nodesAlive)], `of ${count(cluster.nodeCount)}`),
     isComplete ? tile('Tables', count(cluster.tables.filter((table) => !table.name.includes('/') && !isSystem(table.name)).length)) : tile('Tables and GSIs', count(cluster.tableCount)),
     tile('Partitions', count(cluster.partitions)),
-    tile('Stored, all replicas', bound('storedBytes') + stored, unit),
-    tile('Reads', bound('readUnits') + count(sum('readUnits')), 'units/s'),
-    tile('Writes', bound('writeUnits') + count(sum('writeUnits')), 'units/s'),
+    !cluster.restricted && [
+      tile('Stored, all replicas', bound('storedBytes') + stored, unit),
+      tile('Reads', bound('readUnits') + count(sum('readUnits')), 'units/s'),
+      tile('Writes', bound('writeUnits') + count(sum('writeUnits')), 'units/s'),
+    ],
   ];
 }
 

@@ -1,4 +1,5 @@
 /* The PartiQL editor. */
+import { allowedActions } from './actions.js';
 import { call, change } from './api.js';
 import { button, card, confirmed, fill, form, h, quiet, row, toast } from './dom.js';
 import { PAGE_ITEMS, results } from './results.js';
@@ -34,6 +35,9 @@ export function partiqlPage(page) {
   }
   showHistory();
   page.onLeave(() => { draft = editor.value; });
-  return [card('Statement', null, form(run, editor, row(h('button', { class: 'primary' }, 'Run'), quiet('Ctrl+Enter or ⌘+Enter'))),
-    h('details', {}, h('summary', {}, 'Recent statements'), recent)), found];
+  const statement = card('Statement', null, form(run, editor, row(h('button', { class: 'primary' }, 'Run'), quiet('Ctrl+Enter or ⌘+Enter'))),
+    h('details', {}, h('summary', {}, 'Recent statements'), recent));
+  allowedActions().then((may) => may('PartiQLSelect', 'PartiQLInsert', 'PartiQLUpdate', 'PartiQLDelete')
+    || statement.replaceWith(h('p', { class: 'notice' }, 'Your policies allow no PartiQL statement.')));
+  return [statement, found];
 }

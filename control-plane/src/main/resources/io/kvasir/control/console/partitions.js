@@ -26,13 +26,13 @@ export function partitionsPage(page) {
     quiet(`The last plan took ${millis(plan.tookMs)}, made ${plural(plan.actions, 'change')} and rejected ${plural(plan.rejections, 'candidate')}. The map has version ${count(mapVersion)}.`),
     list(plan.whyNot.map((each) => [h('strong', {}, each.subject), ` ${each.candidate}: ${reworded(each.reason)}`]))), (message) => fill(planner, quiet(message)));
   return [partitionsCard(page),
-    card('Planner', null, planner, form(() => explain(id.value), row(field('Partition', id), h('button', {}, 'Explain'))))];
+    !page.isRestricted && card('Planner', null, planner, form(() => explain(id.value), row(field('Partition', id), h('button', {}, 'Explain'))))];
 }
 
 /* The partitions of the cluster, or those with a replica on one node. */
 export function partitionsCard(page, node = '') {
   let order = 'heat';
-  const partitions = grid('partitions', node ? COLUMNS.toSpliced(2, 0, ['Role', (each) => roleOn(node, each)]) : COLUMNS, 'No partitions.', { rowsMax: ROWS_MAX });
+  const partitions = grid('partitions', node ? COLUMNS.toSpliced(2, 0, ['Role', (each) => roleOn(node, each)]) : COLUMNS, page.isRestricted ? 'No partition holds only tables that you may view.' : 'No partitions.', { rowsMax: ROWS_MAX });
   const reload = page.poll(4000, () => get('partitions', { order, limit: LOADED_MAX, node }),
     (found) => partitions.show(found.partitions, found.count > LOADED_MAX ? `The first ${LOADED_MAX} of ${count(found.count)} partitions.` : undefined), partitions.say);
   const orders = choice('Order', { heat: 'Busiest', size: 'Largest', key: 'By key' }, order, (chosen) => {
@@ -59,5 +59,5 @@ async function explain(id) {
     Load: found.leader ? `${rate(found.readUnits)} read and ${rate(found.writeUnits)} write units` : 'unknown',
     Replicas: found.replicas.map((replica) => `${replica.node} (${replica.role})`).join(', '),
   }), own.length > 0 && [h('h3', {}, 'Recent operations'), list(own.map((each) => `${clock(each.begunAt)} ${each.kind} ${summary(each)}`))],
-  h('h3', {}, 'Planner decisions'), list(found.whyNot.map(reworded))]);
+  found.whyNot.length > 0 && [h('h3', {}, 'Planner decisions'), list(found.whyNot.map(reworded))]]);
 }

@@ -1,4 +1,5 @@
 /* The overview of one table. */
+import { offered } from './actions.js';
 import { call, get } from './api.js';
 import { backupCards } from './backups.js';
 import { changeCapacity, changeProtection, changeStream, changeTtl, createIndex, deleteIndex, deleteTable, streamOf } from './changes.js';
@@ -10,6 +11,7 @@ import { FIGURES, STATE } from './tables.js';
 import { keyText, keysOf, visible } from './values.js';
 
 const STATUS_MS = 10000;
+const POLICY_ACTIONS = new Map([[deleteTable, 'DeleteTable'], [changeTtl, 'UpdateTimeToLive']]);
 const lag = (ms) => (ms < 60000 ? millis(ms) : span(ms));
 const keyNames = (keys) => keys.map((key) => `${visible(key.name)} (${key.type})`).join(', ');
 
@@ -18,7 +20,8 @@ export function tablePage(page, name) {
   let latest;
   // A button outlives the refreshes that leave it unchanged, so it must not capture the table.
   const action = (text, label, open, style = 'link') => !denial
-    && button(text, async () => await open(latest) && reload(), { class: style, disabled: !latest, 'aria-label': label, 'data-key': label, 'aria-haspopup': 'dialog' });
+    && offered(button(text, async () => await open(latest) && reload(), { class: style, disabled: !latest, 'aria-label': label, 'data-key': label, 'aria-haspopup': 'dialog' }),
+      POLICY_ACTIONS.get(open) ?? 'UpdateTable', name);
   const deletion = action('Delete table', 'Delete table', deleteTable, 'danger');
   const creation = action('Create index', 'Create index', createIndex, '');
   const notice = h('p', { id: 'notice', class: 'notice warn' });

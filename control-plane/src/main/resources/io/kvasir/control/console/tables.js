@@ -1,4 +1,5 @@
 /* The list of tables, and the dialog that creates one. */
+import { offered } from './actions.js';
 import { change, get } from './api.js';
 import { button, card, dialog, field, figure, grid, h, input, link, pill, row, search, select, toast } from './dom.js';
 import { bytes, count, rate, span } from './format.js';
@@ -40,7 +41,7 @@ export function tablesPage(page) {
       found.tables.length < found.tableCount
         ? [`Only the largest ${found.tables.length} of ${count(found.tableCount)} tables and indexes are listed. `, name && link(`#/tables/${name}`, `Open ${name}`)] : undefined);
   }, tables.say);
-  return card('Tables and global indexes', row(systemSwitch(reload), filter, !page.dataDenial && button('Create table', createTable, { class: 'primary' })), tables);
+  return card('Tables and global indexes', row(systemSwitch(reload), filter, !page.dataDenial && offered(button('Create table', createTable, { class: 'primary' }), 'CreateTable')), tables);
 }
 
 export function tableName(value) {

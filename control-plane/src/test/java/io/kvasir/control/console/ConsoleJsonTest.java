@@ -83,7 +83,9 @@ class ConsoleJsonTest {
         ClusterSnapshot snapshot = snapshot(music);
         TablesDocument tables =
                 new TablesDocument(
-                        snapshot, Map.of(MUSIC.value(), new ConsumedUnits.Rates(3, 0.5)));
+                        snapshot,
+                        Map.of(MUSIC.value(), new ConsumedUnits.Rates(3, 0.5)),
+                        TableFilter.ALL);
         PlacementLimits limits = new PlacementLimits(2, 2, 0, 1, ElasticLimits.DEFAULT);
 
         String actual =
@@ -95,7 +97,8 @@ class ConsoleJsonTest {
                                                 limits,
                                                 PLAN,
                                                 names(snapshot),
-                                                new Query(Order.HEAT, 9, 0, ""))
+                                                new Query(Order.HEAT, 9, 0, ""),
+                                                TableFilter.ALL)
                                         .json()
                                         .bytes(),
                                 new PartitionsDocument(
@@ -103,13 +106,19 @@ class ConsoleJsonTest {
                                                 limits,
                                                 PLAN,
                                                 names(snapshot),
-                                                new Query(Order.KEY, 9, 7, ""))
+                                                new Query(Order.KEY, 9, 7, ""),
+                                                TableFilter.ALL)
                                         .json()
                                         .bytes(),
-                                new HeatDocument(names(snapshot), List.of(HeatColumn.of(snapshot)))
+                                new HeatDocument(
+                                                names(snapshot),
+                                                List.of(HeatColumn.of(snapshot)),
+                                                _ -> true)
                                         .json()
                                         .bytes(),
-                                new HeatDocument(names(snapshot), List.of()).json().bytes(),
+                                new HeatDocument(names(snapshot), List.of(), _ -> true)
+                                        .json()
+                                        .bytes(),
                                 ApiResponse.failed(404, "no \"such\" table").json())
                         .map(json -> new String(json.array(), UTF_8) + "\n")
                         .collect(Collectors.joining());
@@ -119,9 +128,62 @@ class ConsoleJsonTest {
     }
 
     @Test
+    void showsAPartitionOnlyWithAllItsTables() throws IOException {
+        ClusterSnapshot snapshot = snapshot(music());
+        PlacementLimits limits = new PlacementLimits(2, 2, 0, 1, ElasticLimits.DEFAULT);
+        UnaryOperator<String> documents =
+                table -> {
+                    TableFilter filter = TableFilter.only(List.of(table));
+                    return cluster(snapshot, new TablesDocument(snapshot, Map.of(), filter))
+                                    .json()
+                                    .text()
+                            + new PartitionsDocument(
+                                            snapshot,
+                                            limits,
+                                            PLAN,
+                                            names(snapshot),
+                                            new Query(Order.HEAT, 9, 0, ""),
+                                            filter)
+                                    .json()
+                                    .text()
+                            + new HeatDocument(
+                                            names(snapshot),
+                                            List.of(HeatColumn.of(snapshot)),
+                                            filter.ranges(snapshot.state()))
+                                    .json()
+                                    .text();
+                };
+
+        assertThat(documents.apply("Music"))
+                .contains("\"id\":\"p1\"", "\"first\":\"p2\"", "to c", "\"writes\":[[7,0]]")
+                .doesNotContain("silent 😀");
+        assertThat(documents.apply("Other"))
+                .contains("\"operationsRunning\":0", "{\"count\":0,", "\"writes\":[[]]")
+                .doesNotContain("Music", "p1", "p2", "4096", "readUnits");
+    }
+
+    @Test
+    void heatOmitsThePastLoadOfAPartitionThatHeldAHiddenTable() throws IOException {
+        ClusterSnapshot snapshot = snapshot(music());
+        HeatColumn beforeSplit =
+                new HeatColumn(
+                        NOW,
+                        List.of(new HeatColumn.Row(Bytes.EMPTY, new PartitionId(1), 1, 90, 90)));
+
+        assertThat(
+                        new HeatDocument(
+                                        names(snapshot),
+                                        List.of(beforeSplit, HeatColumn.of(snapshot)),
+                                        LEFT::equals)
+                                .json()
+                                .text())
+                .contains("\"writes\":[[0],[7]]");
+    }
+
+    @Test
     void selectsTablesByNameAndPartitionsByNode() throws IOException {
         ClusterSnapshot snapshot = snapshot(music());
-        TablesDocument tables = new TablesDocument(snapshot, Map.of());
+        TablesDocument tables = new TablesDocument(snapshot, Map.of(), TableFilter.ALL);
         PlacementLimits limits = new PlacementLimits(2, 2, 0, 1, ElasticLimits.DEFAULT);
         UnaryOperator<String> on =
                 node ->
@@ -130,7 +192,8 @@ class ConsoleJsonTest {
                                         limits,
                                         PLAN,
                                         names(snapshot),
-                                        new Query(Order.KEY, 1, 0, node))
+                                        new Query(Order.KEY, 1, 0, node),
+                                        TableFilter.ALL)
                                 .json()
                                 .text();
 

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,7 @@ class ConsoleLoginTest {
             var login =
                     new ConsoleLogin(
                             (_, _) -> Optional.of(Page.text(200, "tables")),
+                            List::of,
                             file::current,
                             log,
                             Clock.systemUTC());

@@ -74,7 +74,9 @@ class DataCallsTest {
                         Optional.empty());
         RouterLinks routers = new RouterLinks(() -> Level.OF_BUILD);
         return new String(
-                DataCalls.call(method, request, access, changesTables, routers).json().array(),
+                DataCalls.call(method, request, access, changesTables, routers, TableFilter.ALL)
+                        .json()
+                        .array(),
                 UTF_8);
     }
 

@@ -46,7 +46,7 @@ class EventLogTest {
 
         assertThat(
                         Pattern.compile("\"kind\":\"(\\w+)")
-                                .matcher(log.json().text())
+                                .matcher(log.json(_ -> true).text())
                                 .results()
                                 .map(each -> each.group(1))
                                 .toList()

@@ -94,7 +94,9 @@ class SingleSignOnTest {
                         Optional.of(directory.resolve("audit")),
                         clock,
                         new SimpleMeterRegistry())) {
-            var login = new ConsoleLogin(console, () -> parsed, audit, clock);
+            var login =
+                    new ConsoleLogin(
+                            (each, _) -> console.get(each), List::of, () -> parsed, audit, clock);
             Page page = login.get(request).orElse(Page.text(404, ""));
             String cookie = page.headers().get("Set-Cookie");
             if (cookie != null) {

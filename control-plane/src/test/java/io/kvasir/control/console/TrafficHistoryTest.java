@@ -7,6 +7,7 @@ import io.kvasir.proto.internal.v1.RouterReport;
 import io.kvasir.proto.internal.v1.Traffic;
 import io.kvasir.runtime.json.Json;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TrafficHistoryTest {
@@ -47,7 +48,7 @@ class TrafficHistoryTest {
     }
 
     private String document(String table, int seconds) {
-        Json document = json -> history.write(json, table, START.plusSeconds(seconds));
+        Json document = json -> history.write(json, Optional.of(table), START.plusSeconds(seconds));
         return new String(document.bytes().array(), UTF_8);
     }
 }

@@ -30,7 +30,12 @@ public record OfflineCheck(
         Consumer<AccessRequest.Builder> given) {
     /// The `kvasir:` actions that concern one table.
     private static final List<String> ON_TABLES =
-            List.of("ListHotKeys", "Replicate", "ManageReplica", "RecoverResourcePolicy");
+            List.of(
+                    "ListHotKeys",
+                    "Replicate",
+                    "ManageReplica",
+                    "RecoverResourcePolicy",
+                    "ViewConsole");
 
     /// Returns the decision that denies the request, or else the one that allows it.
     ///

@@ -15,6 +15,8 @@ final class ArnPattern {
     static final String SYSTEM_TABLES = "table/" + SystemTableNames.PREFIX;
 
     private static final Pattern TABLE = Pattern.compile("table/([\\w.-]+)(/.*)?");
+    private static final Pattern ANY_TABLE = Pattern.compile("(table)?\\*|table/[^/]+");
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}]*}");
     private static final int FIELDS = 6;
     private static final int SERVICE = 2;
     private static final int REGION = 3;
@@ -71,6 +73,17 @@ final class ArnPattern {
     boolean namesOtherTable(String table) {
         Matcher named = TABLE.matcher(sources.getLast());
         return named.matches() && !named.group(1).equals(table);
+    }
+
+    /// Whether this can match the ARN of some table in the account.
+    boolean admitsTables(Account account) {
+        return admits(SERVICE, "dynamodb")
+                && !isOutside(account)
+                && ANY_TABLE.matcher(VARIABLE.matcher(sources.getLast()).replaceAll("*")).matches();
+    }
+
+    boolean matchesEverything() {
+        return text.equals("*");
     }
 
     boolean namesSystemTable() {

@@ -43,6 +43,19 @@ public final class Decision {
         return recovers ? new Decision(context, Optional.empty()) : decision;
     }
 
+    /// Whether an identity's policies allow an action on some table, which need not exist, and do
+    /// not deny it on `*`.
+    ///
+    /// @param request for the resource `*`; this method changes it
+    public static boolean allowsOnSomeTable(Identity identity, AccessRequest.Builder request) {
+        if (of(identity, request.build(), Optional.empty()).isExplicitlyDenied()) {
+            return false;
+        }
+        AccessRequest anyTags = request.unknown(ConditionKey.RESOURCE_TAG).build();
+        Context context = new Context(identity, anyTags, ArnPattern.split(anyTags.resource()));
+        return identity.policies().stream().anyMatch(policy -> policy.allowsOnSomeTable(context));
+    }
+
     private static Outcome evaluate(
             String action, Context context, Optional<Policy> resourcePolicy) {
         boolean isAllowed = false;

@@ -85,6 +85,21 @@ public final class Policy {
         return found;
     }
 
+    /// Whether this can withhold an action on some resources, although it is allowed on `*`.
+    public boolean makesExceptions(String action) {
+        return statements.stream().anyMatch(each -> each.makesExceptions(action));
+    }
+
+    /// Whether any Deny statement names the action.
+    public boolean mayDeny(String action) {
+        return statements.stream()
+                .anyMatch(each -> !each.allows() && each.actions().contains(action));
+    }
+
+    boolean allowsOnSomeTable(Context context) {
+        return statements.stream().anyMatch(each -> each.allowsOnSomeTable(context));
+    }
+
     boolean allows(String action, Context context) {
         return applies(true, action, context);
     }

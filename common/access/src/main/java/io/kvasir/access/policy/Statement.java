@@ -42,6 +42,29 @@ record Statement(
         return Optional.empty();
     }
 
+    /// Whether this allows the request's action on some table, which need not exist.
+    boolean allowsOnSomeTable(Context context) {
+        return allows
+                && actions.contains(context.request().action())
+                && (excludesResources
+                        || resources.stream()
+                                .anyMatch(each -> each.admitsTables(context.request().account)))
+                && conditions.stream().allMatch(each -> each.holds(context, true));
+    }
+
+    /// Whether this can withhold an action on some resources, although it is allowed on `*`.
+    boolean makesExceptions(String action) {
+        boolean testsTags =
+                conditions.stream()
+                        .flatMap(each -> each.keys().stream())
+                        .anyMatch(name -> name.key() == ConditionKey.RESOURCE_TAG);
+        return actions.contains(action)
+                && (testsTags
+                        || excludesResources
+                        || (!allows
+                                && resources.stream().noneMatch(ArnPattern::matchesEverything)));
+    }
+
     private boolean namesResource(Context context, boolean asSystemTable) {
         for (ArnPattern pattern : resources) {
             if ((!asSystemTable || pattern.namesSystemTable())
