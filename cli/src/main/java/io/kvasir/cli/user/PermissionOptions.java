@@ -88,26 +88,38 @@ final class PermissionOptions {
                         "two policies are named '" + name + "'; rename " + file);
             }
         }
-        setConsole(user, current, own);
+        if (console != null) {
+            setConsole(user, current, console);
+        } else if (preset != null) {
+            keepConsole(user.withObjectProperty("policies"), current, own);
+        }
         return user;
     }
 
-    /// On its own, `--console` or `--no-console` keeps the user's other policies. Without either,
-    /// access to the console follows a new preset to its tables.
-    private void setConsole(ObjectNode user, JsonNode current, List<String> own) {
-        if (console != null && !user.has("policies")) {
+    /// On its own, `--console` or `--no-console` keeps the user's other policies.
+    private void setConsole(ObjectNode user, JsonNode current, boolean isWanted) {
+        if (!user.has("policies")) {
             user.set("policies", current.isObject() ? current.deepCopy() : user.objectNode());
             user.withObjectProperty("policies").remove(Presets.CONSOLE);
         }
-        boolean isWanted =
-                console == null ? preset != null && current.has(Presets.CONSOLE) : console;
         if (!isWanted || user.path("policies").has("admin")) {
             return;
         }
-        if (preset == null && tables.isEmpty() && Presets.tables(user.path("policies")).isEmpty()) {
+        List<String> visible = tables.isEmpty() ? Presets.tables(user.path("policies")) : tables;
+        if (visible.isEmpty()) {
             throw new InvalidArgumentException(
                     "--console needs the user's tables; pass --allow or --table, or --table '*' for all");
         }
-        user.withObjectProperty("policies").putIfAbsent(Presets.CONSOLE, Presets.console(own));
+        user.withObjectProperty("policies").putIfAbsent(Presets.CONSOLE, Presets.console(visible));
+    }
+
+    /// Access to the console follows a new preset to its tables only if it had those of the old
+    /// one. Any other grant stays as it is, because it may be narrower.
+    private static void keepConsole(ObjectNode policies, JsonNode current, List<String> own) {
+        JsonNode granted = current.path(Presets.CONSOLE);
+        if (!granted.isMissingNode() && !policies.has("admin")) {
+            boolean follows = granted.equals(Presets.console(Presets.tables(current)));
+            policies.putIfAbsent(Presets.CONSOLE, follows ? Presets.console(own) : granted);
+        }
     }
 }

@@ -102,6 +102,30 @@ class UserCommandTest {
     }
 
     @Test
+    void keepsTheConsoleAsNarrowAsItWasGranted() {
+        run(0, "add ann --allow read-write");
+        run(0, "update ann --console --table Public");
+
+        run(0, "update ann --allow read-only");
+
+        run(0, "can ann kvasir:ViewConsole Public");
+        run(1, "can ann kvasir:ViewConsole Pay");
+    }
+
+    @Test
+    void grantsTheConsoleForTheTablesOfAnAttachedPreset(@TempDir Path copies) throws IOException {
+        Path file =
+                Files.writeString(
+                        copies.resolve("read-only.json"),
+                        Presets.policy("read-only", List.of("Orders")).toString());
+
+        run(0, "add shop --console --policy " + file);
+
+        run(0, "can shop kvasir:ViewConsole Orders");
+        run(1, "can shop kvasir:ViewConsole Pay");
+    }
+
+    @Test
     void grantsTheConsoleForTheUsersOwnTables() {
         run(0, "add ann --allow read-write --table Music,app-* --console");
         run(0, "can ann kvasir:ViewConsole app-1");
