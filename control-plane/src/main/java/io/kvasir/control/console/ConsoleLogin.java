@@ -123,7 +123,13 @@ public final class ConsoleLogin implements Page.Source {
     private Page finish(SingleSignOn signOn, Page.Request request) {
         SingleSignOn.Login login =
                 signOn.finish(
-                        request, session -> mayLogIn(user(session), request), clock.instant());
+                        request,
+                        session ->
+                                viewer(user(session), request)
+                                        .onCluster(clock.instant())
+                                        .isAllowed(),
+                        session -> mayLogIn(user(session), request),
+                        clock.instant());
         audit.record(
                 new AuditEvent(
                         AuditEvent.Kind.ADMINISTRATION,

@@ -47,19 +47,31 @@ record SingleSignOn(CodeFlow flow, Sessions sessions, IdentityTokens tokens, Sec
                 flow.start(seed), cookie(LOGIN_COOKIE, seed) + "; Max-Age=" + LOGIN_SECONDS_MAX);
     }
 
-    /// Starts a session of the first role that trusts the token and is `eligible`.
-    Login finish(Page.Request request, Predicate<Session> eligible, Instant now) {
+    /// Starts a session of the first role that trusts the token and is `preferred`, or else of the
+    /// first that is `eligible`.
+    Login finish(
+            Page.Request request,
+            Predicate<Session> preferred,
+            Predicate<Session> eligible,
+            Instant now) {
         var claims =
                 flow.finish(read(request, LOGIN_COOKIE).orElse(""), request.query(), tokens, now);
         String subject = claims.getOrDefault("sub", List.of("")).getFirst();
+        Login fallback = null;
         for (Role role : sessions.rolesOf(claims)) {
             var wanted =
                     new Sessions.Request(
                             role.name(), sessionName(claims), Optional.of(role.sessionMax()));
             Session session = sessions.forToken(wanted, claims, now, random);
-            if (eligible.test(session)) {
+            if (preferred.test(session)) {
                 return new Login(session, subject);
             }
+            if (fallback == null && eligible.test(session)) {
+                fallback = new Login(session, subject);
+            }
+        }
+        if (fallback != null) {
+            return fallback;
         }
         throw new TokenException(
                 TokenException.Reason.DENIED,

@@ -145,6 +145,24 @@ class SingleSignOnTest {
         shows(get("/console/"), 403, "Not logged in");
     }
 
+    @Test
+    void prefersARoleThatMayViewTheWholeCluster() throws IOException {
+        String forTables =
+                """
+                {"Statement": {"Effect": "Allow", "Action": "*", "Resource": "arn:aws:dynamodb:*:*:table/Dev*"}}
+                """;
+        users =
+                users.replace(
+                        "\"subject\": \"*\"},",
+                        "\"subject\": \"*\", \"policies\": {\"p\": " + forTables + "}},");
+
+        get(authorize(ADA));
+        shows(get("/console/"), 200, "admin/ada@example.com");
+
+        get(authorize(ADA.replace("ada", "bob")));
+        shows(get("/console/"), 200, "nothing/bob@example.com");
+    }
+
     private String tokenRequest() {
         return issuer.requests().reversed().stream()
                 .filter(each -> each.startsWith("POST"))
