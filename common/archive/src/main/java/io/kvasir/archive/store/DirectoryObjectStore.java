@@ -41,6 +41,8 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private static final String IDENTITIES = ".identity";
 
+    private static final int MOVE_ATTEMPTS_MAX = 5;
+
     private final Path root;
 
     /// The path by which the root is accessed.
@@ -114,11 +116,25 @@ public final class DirectoryObjectStore implements ObjectStore {
             createDirectories(incoming);
             deleteAbandoned(incoming);
             DurableFiles.write(temporary, ByteBuffer.wrap(content));
-            createDirectories(parent(target));
-            DurableFiles.rename(temporary, target);
+            moveIntoPlace(temporary, target);
         } catch (IOException e) {
             var _ = temporary.toFile().delete();
             throw cannotWrite(root.resolve(key), e);
+        }
+    }
+
+    /// A deletion can remove the target's directory while that is still empty.
+    private void moveIntoPlace(Path temporary, Path target) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                createDirectories(parent(target));
+                DurableFiles.rename(temporary, target);
+                return;
+            } catch (NoSuchFileException e) {
+                if (attempt == MOVE_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -205,7 +221,7 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
-    /// Includes directories whose objects were all deleted: removing them would race with writers.
+    /// May include empty ones, which a crash or an earlier release has left.
     @Override
     public List<String> directories(String prefix) throws IOException {
         return children(resolve(ObjectKeys.checkPrefix(prefix))).stream()
@@ -218,11 +234,32 @@ public final class DirectoryObjectStore implements ObjectStore {
                 .toList();
     }
 
+    /// Also removes the directories that it empties, or each expired backup would leave one, and
+    /// slow down every listing. The root's own stay, so that it never looks bare.
     @Override
     public void delete(String key) throws IOException {
         Path file = resolve(ObjectKeys.check(key));
-        if (Files.deleteIfExists(file)) {
-            DurableFiles.syncDirectory(parent(file));
+        if (!Files.deleteIfExists(file)) {
+            return;
+        }
+        Path directory = parent(file);
+        while (!directory.equals(base)
+                && !parent(directory).equals(base)
+                && directory.toFile().delete()) {
+            directory = parent(directory);
+        }
+        syncNearest(directory);
+    }
+
+    /// Another deletion may have removed the directory, and has not necessarily synced that yet.
+    private void syncNearest(Path directory) throws IOException {
+        try {
+            DurableFiles.syncDirectory(directory);
+        } catch (NoSuchFileException e) {
+            if (directory.equals(base)) {
+                throw e;
+            }
+            syncNearest(parent(directory));
         }
     }
 

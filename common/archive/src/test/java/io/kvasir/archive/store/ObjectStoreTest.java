@@ -3,6 +3,7 @@ package io.kvasir.archive.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvasir.files.DiskProbe;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,7 @@ class ObjectStoreTest {
         assertThat(store.keysAfter("t/", "t/b/1", 2)).containsExactly("t/b/2");
         assertThat(store.keysAfter("t/", "t/b0", 2)).isEmpty();
         assertThat(store.keysAfter("none/", "none/", 2)).isEmpty();
+
         assertThat(store.directories("t/")).containsExactly("b");
         assertThatThrownBy(() -> store.get("t/b/1", 10)).hasMessageContaining("more than 10 bytes");
         assertThatThrownBy(() -> store.open("u/x"))
@@ -60,6 +62,34 @@ class ObjectStoreTest {
     void memoryAndDirectoryStoresKeepTheContract() throws IOException {
         checkContract(new MemoryObjectStore());
         checkContract(Archive.parse("a", "file://" + directory.resolve("new archive")).store());
+    }
+
+    @Test
+    void deletionRemovesEmptiedDirectoriesExceptTheRootsOwn() throws IOException {
+        ObjectStore store = new DirectoryObjectStore(directory);
+        store.put("t/a/b/c", new byte[0]);
+
+        store.delete("t/a/b/c");
+
+        assertThat(directory.resolve("t")).isEmptyDirectory();
+    }
+
+    @Test
+    void writeSurvivesTheRemovalOfItsEmptiedDirectory() throws IOException {
+        ObjectStore store = new DirectoryObjectStore(directory);
+        store.put("t/a/old", new byte[0]);
+        DiskProbe.listen((_, path) -> {
+            if (path.endsWith("t/a/new")) {
+                store.delete("t/a/old");
+            }
+        });
+        try {
+            store.put("t/a/new", new byte[0]);
+        } finally {
+            DiskProbe.listen(null);
+        }
+
+        assertThat(store.list("t/")).extracting(ObjectStore.Entry::key).containsExactly("t/a/new");
     }
 
     @Test
