@@ -85,7 +85,7 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
         LoopbackPorts ports = new LoopbackPorts(new SecureRandom());
         LoopbackMachine first = add(directory);
         first.start(LoopbackMachine.firstStart(ports));
-        client = running.add(first.client());
+        client = running.add(first.client(KvasirClient.builder().timeout(Duration.ofMinutes(1))));
         adminKey = first.directory().userKey("admin").orElseThrow();
         String token = first.ok("kvasir machine token");
         while (machines.size() < 3) {

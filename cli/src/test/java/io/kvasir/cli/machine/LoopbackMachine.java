@@ -124,8 +124,12 @@ final class LoopbackMachine implements AutoCloseable {
 
     /// A client with the owner's key.
     KvasirClient client() {
+        return client(KvasirClient.builder());
+    }
+
+    KvasirClient client(KvasirClient.Builder builder) {
         return ClientSecurity.ofOwner(directory)
-                .applyTo(KvasirClient.builder())
+                .applyTo(builder)
                 .endpoints(directory.endpoint().stream().toList())
                 .build();
     }
