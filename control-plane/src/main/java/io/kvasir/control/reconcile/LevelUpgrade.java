@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 /// come back with an older build. Pure.
 ///
 /// A cluster below [Level#MINIMUM] serves no requests, so it rises at least to that level: no hold
-/// keeps it lower, and one without partitions waits only briefly for a silent server.
+/// keeps it lower, and one without partitions waits only briefly for a silent server. None waits
+/// for a silent node that is being drained, because the drain may need that level to end.
 ///
 /// @param to the highest possible level; the current one if it cannot rise
 /// @param waitsFor the reasons that it is below this build's level, one per server
@@ -102,7 +103,8 @@ public record LevelUpgrade(Level to, List<String> waitsFor) {
                     snapshot.health(node) == NodeHealth.ALIVE
                             ? snapshot.observed().report(node).map(NodeReport::level)
                             : Optional.empty();
-            to = lower(to, level.orElse(ofSilent));
+            boolean isGivenUp = snapshot.state().draining().contains(node);
+            to = lower(to, level.orElse(isGivenUp ? snapshot.state().buildLevelMin() : ofSilent));
             blocker("node " + node, level).ifPresent(waitsFor::add);
         }
         return new LevelUpgrade(to.has(snapshot.state().buildLevelMin()) ? to : present, waitsFor);

@@ -124,6 +124,17 @@ class LevelUpgradeTest {
         assertThat(rise(LATER)).isEqualTo(new LevelUpgrade(Level.OF_BUILD, List.of()));
     }
 
+    /// Its drain may wait for a merge, which needs the minimum level to end.
+    @Test
+    void lostNodeThatIsDrainedBlocksOnlyTheLevelsAboveTheMinimum() {
+        addPartition();
+        controlPlanes(NEW, NEW);
+
+        replay(new StateRecord.NodeMarked(new NodeId("n1"), true));
+
+        assertThat(rise(LATER).to()).isEqualTo(Level.MINIMUM);
+    }
+
     private void addPartition() {
         node("n1", Level.OF_BUILD);
         NodeId node = new NodeId("n1");
