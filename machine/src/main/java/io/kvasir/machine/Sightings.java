@@ -1,6 +1,7 @@
 package io.kvasir.machine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.Ages;
 import io.kvasir.proto.internal.v1.Location;
 import io.kvasir.proto.internal.v1.Machine;
@@ -51,7 +52,8 @@ final class Sightings {
 
     /// The ages of the current members.
     synchronized Ages ages() {
-        Ages.Builder current = Ages.newBuilder();
+        // After a rollback, 0.6.0 lets a machine change its address only if it finds this level.
+        Ages.Builder current = Ages.newBuilder().setLevel(Level.MINIMUM.value());
         for (Machine each : members.current()) {
             current.putById(each.getId(), age(each.getId()));
         }
