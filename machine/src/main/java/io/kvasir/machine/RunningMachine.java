@@ -37,12 +37,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,11 +112,24 @@ public final class RunningMachine implements AutoCloseable {
             return;
         }
         Members members = new Members(directory.members());
+        // A node lists only those that share its partitions, but a control plane lists all.
+        Stream<StoredMembership> ofControlPlane =
+                members.controlPlanes().stream()
+                        .map(each -> directory.controlPlane(each.getAppointment()))
+                        .filter(Files::isDirectory)
+                        .map(EarlierServers::ofControlPlane);
+        List<String> nodes =
+                Stream.concat(ofControlPlane, Stream.of(stored))
+                        .flatMap(each -> each.nodes().stream())
+                        .distinct()
+                        .toList();
         try (TlsMaterial material = TlsMaterial.loadIgnoringDates(directory.tls())) {
             MemberTls tls = new MemberTls(material);
             tls.admit(members.keys());
             tls.setAddresses(members.list());
-            new EarlierServers(stored, members.controlPlaneAddresses())
+            new EarlierServers(
+                            new StoredMembership(stored.level(), nodes),
+                            members.controlPlaneAddresses())
                     .requireNone(tls.credentials());
         }
     }
