@@ -176,7 +176,7 @@ public final class Documents {
                                     new RangeTables(
                                             snapshot.state().catalog(), recorder.history().busy()),
                                     recorder.history().columns(),
-                                    filter.ranges(snapshot.state()))
+                                    filter::ranges)
                             .json();
             case "servers" ->
                     new ServersDocument(snapshot, gate.voters(), servers.all().toList()).json();

@@ -2,6 +2,7 @@ package io.kvasir.control.console;
 
 import io.kvasir.control.observed.PartitionLoad;
 import io.kvasir.control.placement.plan.ClusterSnapshot;
+import io.kvasir.control.state.Catalog;
 import io.kvasir.control.state.PartitionEntry;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
@@ -16,7 +17,8 @@ import java.util.function.Predicate;
 /// partitions, neighbours share a row.
 ///
 /// @param rows the first starts at the empty key, and each ends where the next starts
-record HeatColumn(Instant at, List<Row> rows) {
+/// @param catalog the tables at that moment, which decide who may see a row
+record HeatColumn(Instant at, List<Row> rows, Catalog catalog) {
     static final int ROWS_MAX = 128;
 
     /// @param first the row's first partition
@@ -36,7 +38,7 @@ record HeatColumn(Instant at, List<Row> rows) {
             int to = (int) ((long) entries.size() * (row + 1) / rows);
             made.add(row(snapshot, entries.subList(from, to)));
         }
-        return new HeatColumn(snapshot.now(), made);
+        return new HeatColumn(snapshot.now(), made, snapshot.state().catalog());
     }
 
     private static Row row(ClusterSnapshot snapshot, List<PartitionEntry> entries) {
@@ -66,7 +68,7 @@ record HeatColumn(Instant at, List<Row> rows) {
                 kept.set(i, new Row(row.start(), row.first(), row.partitions(), 0, 0));
             }
         }
-        return new HeatColumn(at, kept);
+        return new HeatColumn(at, kept, catalog);
     }
 
     /// Projects the units of `from` onto the rows of `to`. The load of a row that has since split

@@ -1,24 +1,36 @@
 package io.kvasir.control.console;
 
+import io.kvasir.control.state.Catalog;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.runtime.json.Json;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// The heat map document: load over time for the current partitions, in key order.
 ///
-/// @param isShown tests a row's range. It also applies to the rows of earlier columns, because a
-///   partition that has split may have held a hidden table.
-record HeatDocument(RangeTables tables, List<HeatColumn> columns, Predicate<KeyRange> isShown) {
+/// @param isShown tests a row's range against the tables of its column. A partition that has since
+///   split may have held a hidden table, and so may one whose table has been deleted.
+record HeatDocument(
+        RangeTables tables,
+        List<HeatColumn> columns,
+        Function<Catalog, Predicate<KeyRange>> isShown) {
     Json json() {
+        Map<Catalog, Predicate<KeyRange>> tests = new HashMap<>();
+        Function<HeatColumn, Predicate<KeyRange>> testOf =
+                column -> tests.computeIfAbsent(column.catalog(), isShown);
         List<Integer> rows =
                 IntStream.range(0, columns.isEmpty() ? 0 : columns.getLast().rows().size())
-                        .filter(row -> isShown.test(columns.getLast().range(row)))
+                        .filter(row ->
+                                testOf.apply(columns.getLast()).test(columns.getLast().range(row)))
                         .boxed()
                         .toList();
-        List<HeatColumn> shown = columns.stream().map(column -> column.only(isShown)).toList();
+        List<HeatColumn> shown =
+                columns.stream().map(column -> column.only(testOf.apply(column))).toList();
         return Json.object()
                 .put("times", Json.array(columns, column -> column.at().toEpochMilli()))
                 .put("rows", Json.array(rows, this::row))

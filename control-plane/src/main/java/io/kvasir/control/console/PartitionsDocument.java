@@ -49,7 +49,7 @@ record PartitionsDocument(
     private record PartitionRow(PartitionEntry entry, PartitionLoad load, long bytes) {}
 
     Json json() {
-        Predicate<KeyRange> isShown = filter.ranges(snapshot.state());
+        Predicate<KeyRange> isShown = filter.ranges(snapshot.state().catalog());
         Predicate<PartitionEntry> isListed =
                 entry -> query.selects(entry) && isShown.test(entry.range());
 

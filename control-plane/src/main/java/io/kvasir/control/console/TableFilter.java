@@ -1,6 +1,7 @@
 package io.kvasir.control.console;
 
 import com.google.common.collect.ImmutableSet;
+import io.kvasir.control.state.Catalog;
 import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
@@ -42,7 +43,7 @@ public record TableFilter(Optional<ImmutableSet<String>> tables) {
 
     /// Tests whether a range holds a visible table and no hidden one. The predicate caches its
     /// results, because a range can hold thousands of tables.
-    Predicate<KeyRange> ranges(ClusterState state) {
+    Predicate<KeyRange> ranges(Catalog catalog) {
         if (tables.isEmpty()) {
             return _ -> true;
         }
@@ -51,9 +52,8 @@ public record TableFilter(Optional<ImmutableSet<String>> tables) {
                 known.computeIfAbsent(
                         range,
                         _ ->
-                                state.catalog().keyspacesIn(range).findAny().isPresent()
-                                        && state.catalog()
-                                                .keyspacesIn(range)
+                                catalog.keyspacesIn(range).findAny().isPresent()
+                                        && catalog.keyspacesIn(range)
                                                 .allMatch(each -> shows(each.name())));
     }
 
@@ -62,7 +62,7 @@ public record TableFilter(Optional<ImmutableSet<String>> tables) {
         if (tables.isEmpty()) {
             return _ -> true;
         }
-        Predicate<KeyRange> ranges = ranges(state);
+        Predicate<KeyRange> ranges = ranges(state.catalog());
         return text ->
                 PARTITION
                         .matcher(text)

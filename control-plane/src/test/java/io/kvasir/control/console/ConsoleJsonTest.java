@@ -39,6 +39,8 @@ import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.TableBuilder;
+import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.SelfCheck;
@@ -113,10 +115,11 @@ class ConsoleJsonTest {
                                 new HeatDocument(
                                                 names(snapshot),
                                                 List.of(HeatColumn.of(snapshot)),
-                                                _ -> true)
+                                                TableFilter.ALL::ranges)
                                         .json()
                                         .bytes(),
-                                new HeatDocument(names(snapshot), List.of(), _ -> true)
+                                new HeatDocument(
+                                                names(snapshot), List.of(), TableFilter.ALL::ranges)
                                         .json()
                                         .bytes(),
                                 ApiResponse.failed(404, "no \"such\" table").json())
@@ -149,7 +152,7 @@ class ConsoleJsonTest {
                             + new HeatDocument(
                                             names(snapshot),
                                             List.of(HeatColumn.of(snapshot)),
-                                            filter.ranges(snapshot.state()))
+                                            filter::ranges)
                                     .json()
                                     .text();
                 };
@@ -168,16 +171,31 @@ class ConsoleJsonTest {
         HeatColumn beforeSplit =
                 new HeatColumn(
                         NOW,
-                        List.of(new HeatColumn.Row(Bytes.EMPTY, new PartitionId(1), 1, 90, 90)));
+                        List.of(new HeatColumn.Row(Bytes.EMPTY, new PartitionId(1), 1, 90, 90)),
+                        snapshot.state().catalog());
 
         assertThat(
                         new HeatDocument(
                                         names(snapshot),
                                         List.of(beforeSplit, HeatColumn.of(snapshot)),
-                                        LEFT::equals)
+                                        _ -> LEFT::equals)
                                 .json()
                                 .text())
                 .contains("\"writes\":[[0],[7]]");
+    }
+
+    @Test
+    void heatOmitsThePastLoadOfADeletedHiddenTable() throws IOException {
+        Table hidden = TableBuilder.builder(music()).name(new TableName("Salaries")).build();
+        ClusterSnapshot snapshot = snapshot(music());
+        List<HeatColumn> columns =
+                List.of(HeatColumn.of(snapshot(hidden)), HeatColumn.of(snapshot));
+
+        var heat =
+                new HeatDocument(
+                        names(snapshot), columns, TableFilter.only(List.of("Music"))::ranges);
+
+        assertThat(heat.json().text()).contains("\"writes\":[[0,0],[7,0]]");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.kvasir.control.console.HeatColumn.Kind;
 import io.kvasir.control.console.HeatColumn.Row;
+import io.kvasir.control.state.ClusterState;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.testkit.Seeds;
@@ -56,7 +57,11 @@ class HeatColumnTest {
     void historyKeepsOnlyLatestColumns() {
         HeatHistory history = new HeatHistory();
         for (int i = 0; i < HeatHistory.COLUMNS_MAX + 5; i++) {
-            history.add(new HeatColumn(Instant.ofEpochSecond(i), List.of(row("", 1))));
+            history.add(
+                    new HeatColumn(
+                            Instant.ofEpochSecond(i),
+                            List.of(row("", 1)),
+                            ClusterState.EMPTY.catalog()));
         }
 
         assertThat(history.columns()).hasSize(HeatHistory.COLUMNS_MAX);
@@ -73,11 +78,11 @@ class HeatColumnTest {
         for (Bytes start : starts) {
             rows.add(new Row(start, new PartitionId(1), 1, random.nextInt(1_000), 0));
         }
-        return new HeatColumn(Instant.EPOCH, rows);
+        return new HeatColumn(Instant.EPOCH, rows, ClusterState.EMPTY.catalog());
     }
 
     private static HeatColumn column(Row... rows) {
-        return new HeatColumn(Instant.EPOCH, List.of(rows));
+        return new HeatColumn(Instant.EPOCH, List.of(rows), ClusterState.EMPTY.catalog());
     }
 
     private static Row row(String start, float reads) {
