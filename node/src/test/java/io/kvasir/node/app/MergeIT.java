@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.node.partition.ttl.TtlKey;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.replica.MergeSteps.Step;
 import io.kvasir.node.replica.Replica;
@@ -22,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -292,17 +294,23 @@ class MergeIT {
     void rejectsMergeIntoPartitionWithManyTtlRecords() {
         startAll(MergeSteps.NONE);
         begin();
-        byte[] note = new byte[2 << 20];
-        new Random(1).nextBytes(note);
+        // RocksDB estimates sizes in whole blocks, so it can miss a single large record.
+        List<Mutation> records = new ArrayList<>();
+        Random random = new Random(1);
+        for (int step = 1; step <= 512; step++) {
+            byte[] value = new byte[4 << 10];
+            random.nextBytes(value);
+            records.add(
+                    new Mutation.Put(
+                            TtlKey.indexEntry(step, counters.keys().getFirst()).key(),
+                            Bytes.ofOwned(value)));
+        }
         for (String name : MergeOrders.LEFT_NODES) {
             PartitionStore store = nodes.replicaOf(name, MergeOrders.LEFT).store();
-            store.write(
-                    List.of(
-                            new Mutation.Put(
-                                    Space.EXPIRY.key(Bytes.utf8("notes")), Bytes.ofOwned(note))));
+            store.write(records);
             store.flush().join();
         }
-        orders.mergeUpTo(note.length / 2);
+        orders.mergeUpTo(1 << 20);
         orders.untilAbandoned();
         requireTwo();
     }
