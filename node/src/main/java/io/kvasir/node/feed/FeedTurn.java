@@ -250,7 +250,8 @@ final class FeedTurn {
                 && excluded.isEmpty()
                 && batch.progress().isFilled()
                 && fed.isInSameEpoch()) {
-            feed.watermark.advance(session.epoch, batch.coveredVersion());
+            long seen = batch.records() == 0 ? 0 : fed.replica().state().hybridTime();
+            feed.watermark.advance(session.epoch, batch.coveredVersion(), seen);
         }
     }
 

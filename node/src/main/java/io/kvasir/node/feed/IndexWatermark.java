@@ -1,7 +1,9 @@
 package io.kvasir.node.feed;
 
 import io.kvasir.model.partition.Epoch;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,20 +14,43 @@ import org.jspecify.annotations.Nullable;
 
 /// The version up to which an index reflects one partition's changes, and the readers waiting for
 /// it to advance. Uses no threads or timers: a reader times out by completing its future.
+///
+/// A feed sends the current state of an item, which can be later than the change that it has read.
+/// Suppose that version 10 changes an entry in place, and 11 moves it to another key. A batch that
+/// ends at 10 puts the entry under the new key, and leaves the one from before 10 under the old.
+/// Only the record of 11 deletes that. So a batch counts once the feed has also passed every
+/// version that it may have seen.
 final class IndexWatermark {
     private final Set<Waiter> waiters = new LinkedHashSet<>();
+    private final Deque<Batch> pending = new ArrayDeque<>();
     private @Nullable Epoch epoch;
     private long version;
+
+    private record Batch(long covered, long seen) {}
 
     private record Waiter(Epoch epoch, long version, CompletableFuture<Boolean> future) {}
 
     /// Records that the index reflects all of the partition's changes in this epoch up to a
     /// version. Progress from other epochs is discarded, because a merge may have added changes.
     void advance(Epoch now, long reached) {
+        advance(now, reached, reached);
+    }
+
+    /// Like [#advance(Epoch, long)], for a batch that may have sent the states of later versions.
+    ///
+    /// @param seen the partition's version after the batch was read
+    void advance(Epoch now, long reached, long seen) {
         completeWaiters(
                 () -> {
-                    version = now.equals(epoch) ? Math.max(version, reached) : reached;
-                    epoch = now;
+                    if (!now.equals(epoch)) {
+                        epoch = now;
+                        version = 0;
+                        pending.clear();
+                    }
+                    pending.add(new Batch(reached, seen));
+                    while (!pending.isEmpty() && pending.getFirst().seen <= reached) {
+                        version = Math.max(version, pending.removeFirst().covered);
+                    }
                 },
                 waiter -> !waiter.epoch.equals(now) || hasReached(waiter.epoch, waiter.version));
     }

@@ -29,6 +29,19 @@ class IndexWatermarkTest {
     }
 
     @Test
+    void countsABatchOnceTheVersionsThatItHasSeenAreDelivered() {
+        CompletableFuture<Boolean> read = watermark.reaches(EPOCH, 10);
+
+        watermark.advance(EPOCH, 10, 12);
+        watermark.advance(EPOCH, 11, 20);
+        assertThat(read).isNotDone();
+
+        watermark.advance(EPOCH, 12, 30);
+        assertThat(read).isCompletedWithValue(true);
+        assertThat(watermark.reaches(EPOCH, 11)).isNotDone();
+    }
+
+    @Test
     void ignoresProgressOfOtherEpoch() {
         watermark.advance(EPOCH, 12);
         CompletableFuture<Boolean> merged = watermark.reaches(NEXT, 7);
