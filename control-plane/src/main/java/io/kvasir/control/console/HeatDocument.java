@@ -21,16 +21,19 @@ record HeatDocument(
         Function<Catalog, Predicate<KeyRange>> isShown) {
     Json json() {
         Map<Catalog, Predicate<KeyRange>> tests = new HashMap<>();
-        Function<HeatColumn, Predicate<KeyRange>> testOf =
-                column -> tests.computeIfAbsent(column.catalog(), isShown);
+        Function<Catalog, Predicate<KeyRange>> testOf =
+                catalog -> tests.computeIfAbsent(catalog, isShown);
+        // A row names the present tables, which can be newer than the last column.
+        Predicate<KeyRange> isListed = testOf.apply(tables.catalog());
         List<Integer> rows =
                 IntStream.range(0, columns.isEmpty() ? 0 : columns.getLast().rows().size())
-                        .filter(row ->
-                                testOf.apply(columns.getLast()).test(columns.getLast().range(row)))
+                        .filter(row -> isListed.test(columns.getLast().range(row)))
                         .boxed()
                         .toList();
         List<HeatColumn> shown =
-                columns.stream().map(column -> column.only(testOf.apply(column))).toList();
+                columns.stream()
+                        .map(column -> column.only(testOf.apply(column.catalog())))
+                        .toList();
         return Json.object()
                 .put("times", Json.array(columns, column -> column.at().toEpochMilli()))
                 .put("rows", Json.array(rows, this::row))

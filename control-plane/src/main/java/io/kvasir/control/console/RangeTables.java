@@ -42,6 +42,10 @@ final class RangeTables {
                 .putIf(count > NAMED_MAX, "moreTables", count - NAMED_MAX);
     }
 
+    Catalog catalog() {
+        return catalog;
+    }
+
     private int rank(Catalog.Keyspace keyspace) {
         return ranks.getOrDefault(keyspace.id().value(), Integer.MAX_VALUE);
     }

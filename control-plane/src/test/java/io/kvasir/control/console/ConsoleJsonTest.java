@@ -199,6 +199,20 @@ class ConsoleJsonTest {
     }
 
     @Test
+    void heatNamesNoHiddenTableThatIsNewerThanItsLastColumn() throws IOException {
+        Table hidden = TableBuilder.builder(music()).name(new TableName("Salaries")).build();
+        List<HeatColumn> columns = List.of(HeatColumn.of(snapshot(music())));
+
+        var heat =
+                new HeatDocument(
+                        names(snapshot(hidden)),
+                        columns,
+                        TableFilter.only(List.of("Music"))::ranges);
+
+        assertThat(heat.json().text()).doesNotContain("Salaries");
+    }
+
+    @Test
     void selectsTablesByNameAndPartitionsByNode() throws IOException {
         ClusterSnapshot snapshot = snapshot(music());
         TablesDocument tables = new TablesDocument(snapshot, Map.of(), TableFilter.ALL);
