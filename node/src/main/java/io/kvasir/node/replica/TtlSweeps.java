@@ -8,6 +8,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.KnownTables;
+import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.TtlSweep;
 import io.kvasir.node.partition.evaluation.ItemChanges;
@@ -322,7 +323,8 @@ final class TtlSweeps {
     private static CompletableFuture<Boolean> walk(
             Replica replica, KeyspaceId keyspace, TtlRule rule, long nowSeconds) {
         Bytes from = rule.walk().orElseThrow();
-        KeyRange owned = replica.state().range().intersection(GlobalKey.keyspaceRange(keyspace));
+        PartitionState begun = replica.state();
+        KeyRange owned = begun.range().intersection(GlobalKey.keyspaceRange(keyspace));
         KeyRange left = owned == null ? null : owned.intersection(new KeyRange(from, null));
         Scanned walked = new Scanned(rule, nowSeconds);
         if (left != null) {
@@ -334,6 +336,7 @@ final class TtlSweeps {
                         SystemCommand.exclusive((state, nowMs, view) ->
                                 TtlEntries.walk(
                                         state,
+                                        begun.epoch(),
                                         keyspace,
                                         rule.since(),
                                         from,

@@ -3,6 +3,7 @@ package io.kvasir.node.partition.ttl;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyspaceId;
+import io.kvasir.model.partition.Epoch;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
@@ -77,11 +78,14 @@ public final class TtlEntries {
 
     /// Backfills the expiry index for items that predate the rule.
     ///
+    /// @param scanned the partition's epoch when the scan began. A merge since then has added items
+    ///   that the scan has not seen, and has restarted the backfill, possibly at the same position.
     /// @param since identifies the rule
     /// @param from the previous backfill position
     /// @param next the next backfill position; empty if the backfill is complete
     public static List<Mutation> walk(
             PartitionState state,
+            Epoch scanned,
             KeyspaceId keyspace,
             long since,
             Bytes from,
@@ -90,6 +94,7 @@ public final class TtlEntries {
         Optional<TableRules> rules = state.tables().rules(keyspace);
         Optional<TtlRule> rule = rules.flatMap(TableRules::ttl);
         if (rule.isEmpty()
+                || !state.epoch().equals(scanned)
                 || rule.get().since() != since
                 || !rule.get().walk().equals(Optional.of(from))) {
             return List.of();

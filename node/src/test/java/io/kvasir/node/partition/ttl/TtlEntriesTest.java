@@ -207,6 +207,7 @@ class TtlEntriesTest {
         replica.log(
                 TtlEntries.walk(
                         replica.state,
+                        replica.state.epoch(),
                         TABLE,
                         1,
                         Bytes.EMPTY,
@@ -217,13 +218,22 @@ class TtlEntriesTest {
         List<Mutation> late =
                 TtlEntries.walk(
                         replica.state,
+                        replica.state.epoch(),
                         TABLE,
                         1,
                         Bytes.EMPTY,
                         List.of(new TtlEntries.Due(B, NOW)),
                         Optional.empty());
         assertThat(late).isEmpty();
-        replica.log(TtlEntries.walk(replica.state, TABLE, 1, CUT, List.of(), Optional.empty()));
+        replica.log(
+                TtlEntries.walk(
+                        replica.state,
+                        replica.state.epoch(),
+                        TABLE,
+                        1,
+                        CUT,
+                        List.of(),
+                        Optional.empty()));
         assertThat(replica.reloaded().tables().rules(TABLE).orElseThrow().isSettled()).isTrue();
     }
 
@@ -261,7 +271,14 @@ class TtlEntriesTest {
         put(B, NOW);
         MemoryReplica early = replica.child(splitPartition());
         replica.log(
-                TtlEntries.walk(replica.state, TABLE, 1, Bytes.EMPTY, List.of(), Optional.empty()));
+                TtlEntries.walk(
+                        replica.state,
+                        replica.state.epoch(),
+                        TABLE,
+                        1,
+                        Bytes.EMPTY,
+                        List.of(),
+                        Optional.empty()));
         sweep(NOW + 60);
         replica.log(Maintenance.setRules(replica.state, TABLE, rules(2, 1)));
         SplitManifest split = replica.reloaded().pendingSplits().getFirst();
@@ -294,11 +311,47 @@ class TtlEntriesTest {
         MemoryReplica left = new MemoryReplica(3, new KeyRange(Bytes.EMPTY, CUT));
         MemoryReplica right = new MemoryReplica(7, new KeyRange(CUT, null));
         left.log(Maintenance.setRules(left.state, TABLE, rules(1, 1)));
-        left.log(TtlEntries.walk(left.state, TABLE, 1, Bytes.EMPTY, List.of(), Optional.empty()));
+        left.log(
+                TtlEntries.walk(
+                        left.state,
+                        left.state.epoch(),
+                        TABLE,
+                        1,
+                        Bytes.EMPTY,
+                        List.of(),
+                        Optional.empty()));
         right.log(Maintenance.setRules(right.state, TABLE, rules(2, 2)));
-        right.log(TtlEntries.walk(right.state, TABLE, 2, Bytes.EMPTY, List.of(), Optional.empty()));
+        right.log(
+                TtlEntries.walk(
+                        right.state,
+                        right.state.epoch(),
+                        TABLE,
+                        2,
+                        Bytes.EMPTY,
+                        List.of(),
+                        Optional.empty()));
         merge(left, right);
         assertThat(left.state.tables().rules(TABLE)).isEqualTo(Optional.of(rules(2, 2)));
+    }
+
+    @Test
+    void scanFromBeforeMergeDoesNotEndBackfill() {
+        MemoryReplica left = new MemoryReplica(3, new KeyRange(Bytes.EMPTY, CUT));
+        MemoryReplica right = new MemoryReplica(4, new KeyRange(CUT, null));
+        left.log(Maintenance.setRules(left.state, TABLE, EXPIRES));
+        right.log(Maintenance.setRules(right.state, TABLE, EXPIRES));
+        Epoch scanned = left.state.epoch();
+        merge(left, right);
+        assertThat(
+                        TtlEntries.walk(
+                                left.state,
+                                scanned,
+                                TABLE,
+                                1,
+                                Bytes.EMPTY,
+                                List.of(),
+                                Optional.empty()))
+                .isEmpty();
     }
 
     @Test
@@ -309,7 +362,13 @@ class TtlEntriesTest {
             each.log(Maintenance.setRules(each.state, TABLE, EXPIRES));
             each.log(
                     TtlEntries.walk(
-                            each.state, TABLE, 1, Bytes.EMPTY, List.of(), Optional.empty()));
+                            each.state,
+                            each.state.epoch(),
+                            TABLE,
+                            1,
+                            Bytes.EMPTY,
+                            List.of(),
+                            Optional.empty()));
         }
         Mutation.Put note = TtlKey.indexEntry(TtlKey.step(NOW), B);
         right.log(List.of(note));
