@@ -73,8 +73,8 @@
     <kvasir.testJvmRequired>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+EnableDynamicAgentLoading ${kvasir.hugePages}</kvasir.testJvmRequired>
     <!-- As for servers, and in .mvn/jvm.config. The other options keep a system without huge pages silent. -->
     <kvasir.hugePages>-XX:+UseTransparentHugePages -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off</kvasir.hugePages>
-    <!-- Only .ci/soak runs the tests with these JUnit tags. -->
-    <kvasir.excludedTags>soak,fuzz</kvasir.excludedTags>
+    <!-- The integration tier adds the JUnit tag "long". Only .ci/soak runs the others. -->
+    <kvasir.excludedTags>long,soak,fuzz</kvasir.excludedTags>
 
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
@@ -394,6 +394,7 @@
     <profile>
       <!-- The integration tier: the classes named *IT, which start servers or processes. -->
       <id>integration</id>
+      <properties><kvasir.excludedTags>soak,fuzz</kvasir.excludedTags></properties>
       <build>
         <plugins>
           <plugin>

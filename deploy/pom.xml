@@ -11,6 +11,7 @@
 
   <properties>
     <kvasir.forks>2</kvasir.forks>
+    <kvasir.integrationForks>2</kvasir.integrationForks>
     <kvasir.assembly>${project.build.directory}/kvasir</kvasir.assembly>
   </properties>
 

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -43,6 +44,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class LeftoverSimulationTest {
     @Test
     void replicasEndWithEverythingOfTheirRangeAndNothingElse() {

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.simulation.cluster.RunResult;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// Simulation tests of one partition. Clients write and read while replicas crash, are cut off from
 /// each other and lose their disks; the checkers then verify the clients' history.
+@Tag("long")
 class PartitionSimulationIT {
     private static final ClusterOptions ROUGH = SimulatedNodes.ROUGH;
 

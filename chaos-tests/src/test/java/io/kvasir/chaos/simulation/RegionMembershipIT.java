@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static io.kvasir.chaos.simulation.RegionHistory.Kind.DELETE;
 import static io.kvasir.chaos.simulation.RegionHistory.Kind.EXPIRING;
 import static io.kvasir.chaos.simulation.RegionHistory.Kind.PUT;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Changes of a global table's replicas during cuts, one scenario at a time.
+@Tag("long")
 class RegionMembershipIT {
     private static final int ROUNDS_MAX = 200;
 

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.testkit.Seed;
@@ -9,6 +10,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class RegionSimulationIT {
     @Test
     void regionsConvergeOnTheHighestAcknowledgedWrites() {

@@ -41,6 +41,7 @@ class ScrubSimulationTest {
     private final SimulatedNodes nodes = new SimulatedNodes(simulation, ClusterOptions.DEFAULT);
 
     @Test
+    @Tag("long")
     void raisesNoAlarmWhilePartitionsSplitAndMergeUnderFaults() {
         requireNoAlarm(
                 2,

@@ -1,10 +1,12 @@
 package io.kvasir.chaos.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.testkit.Seed;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class SimulationsIT {
     @Test
     void replayRunsOneSeedTwice() throws InterruptedException {

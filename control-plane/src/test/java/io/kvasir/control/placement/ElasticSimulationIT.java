@@ -1,5 +1,6 @@
 package io.kvasir.control.placement;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.observed.NodeCapacity;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dkvasir.simulation.nodes=200` and `-Dkvasir.simulation.partitions=4000`, which takes minutes,
 /// and vary it with `-Dkvasir.simulation.seed`. `PlannerScaleIT` covers planning cost in the
 /// largest clusters.
+@Tag("long")
 class ElasticSimulationIT {
     private static final int NODES = Integer.getInteger("kvasir.simulation.nodes", 100);
 

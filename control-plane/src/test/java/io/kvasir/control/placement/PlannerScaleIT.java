@@ -1,5 +1,6 @@
 package io.kvasir.control.placement;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /// Tests of planning cost and correctness in a large cluster. Cost is counted, not timed:
 /// candidates examined and bytes allocated. The design limit is 10,000 nodes:
 /// `-Dkvasir.planner.nodes=10000` takes over a minute.
+@Tag("long")
 class PlannerScaleIT {
     private static final int NODES = Integer.getInteger("kvasir.planner.nodes", 2_000);
     private static final int PARTITIONS = 100 * NODES;

@@ -1,5 +1,6 @@
 package io.kvasir.control.placement;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.placement.plan.ElasticLimits;
@@ -68,6 +69,7 @@ class SplitForSizeTest {
     }
 
     @Test
+    @Tag("long")
     void aLostNodeIsRebuiltByManyOthers() {
         GrowingData data = new GrowingData(20, UNBOUNDED);
         data.growTo(100 * TB);

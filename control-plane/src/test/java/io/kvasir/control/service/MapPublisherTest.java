@@ -1,5 +1,6 @@
 package io.kvasir.control.service;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -152,6 +153,7 @@ class MapPublisherTest {
     }
 
     @Test
+    @Tag("long")
     void massRouterRestartDoesNotIncreaseWork() {
         publish(10_000);
         connect(1_000);

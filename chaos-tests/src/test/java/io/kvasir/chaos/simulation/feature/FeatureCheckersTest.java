@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation.feature;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// Each test breaks the cluster in one way, which a checker must detect.
+@Tag("long")
 class FeatureCheckersTest {
     private static final Seed SEED = new Seed(1);
     private static final Mix WITH_LINGERING_LOCKS =

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation.feature;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.simulation.cluster.RunResult;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class FeatureSimulationIT {
     private static final int SEEDS = 20;
 

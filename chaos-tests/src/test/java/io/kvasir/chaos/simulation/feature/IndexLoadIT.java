@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation.feature;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /// A global index whose partitions are slow or silent, or whose backfill competes with writes.
+@Tag("long")
 class IndexLoadIT {
     private static final int KEYS = 40;
 

@@ -1,5 +1,6 @@
 package io.kvasir.chaos.simulation.transaction;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.testkit.Seeds;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class BackupSimulationIT {
     @Test
     void restoresEqualTheHistoryUnderFaultsOrReportAGap() {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Simulation tests of coordinators, recoveries and partitions. Messages are dropped and delayed,
 /// routers die between any two steps, leaders change with entries in flight, and partitions split
 /// and merge. Transactions must stay atomic and strictly serializable, and leave nothing behind.
+@Tag("long")
 class TransactionSimulationIT {
     private static final int RUNS = 16;
 

@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -310,6 +311,7 @@ class IdleRecoveryTest {
     }
 
     @Test
+    @Tag("long")
     void anIdleHourCostsNoMoreWithManyTablesAndLittleMoreWithManyRouters() {
         int few = new IdleRecoveryTest().requestsOfAnIdleHour(10, 1);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Four months of a schedule, with routers that crash and freeze throughout, and a random series of
 /// other faults. The checks use the true time and the archive's real contents. Replay a seed with
 /// `-Dkvasir.schedule.seed=N`.
+@Tag("long")
 class ScheduleSimulationTest {
     private static final long HOUR_MS = Duration.ofHours(1).toMillis();
     private static final long DAY_MS = 24 * HOUR_MS;

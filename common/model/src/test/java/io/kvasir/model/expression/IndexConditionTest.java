@@ -1,5 +1,6 @@
 package io.kvasir.model.expression;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
@@ -103,6 +104,7 @@ class IndexConditionTest {
     }
 
     @Test
+    @Tag("long")
     void rangeContainsExactlyMatchingEntries() {
         RandomRuns.each(
                 IndexConditionTest.class,

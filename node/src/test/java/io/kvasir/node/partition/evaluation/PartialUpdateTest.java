@@ -1,5 +1,6 @@
 package io.kvasir.node.partition.evaluation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -175,6 +176,7 @@ class PartialUpdateTest {
 
     /// The stored item is small, of medium size or large, with either notation.
     @Test
+    @Tag("long")
     void crossesNotationThresholdsInBothDirections() {
         List<AttributeValue> values =
                 List.of(

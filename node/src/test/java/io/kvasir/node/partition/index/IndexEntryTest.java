@@ -1,5 +1,6 @@
 package io.kvasir.node.partition.index;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.model.Bytes;
@@ -83,6 +84,7 @@ class IndexEntryTest {
     }
 
     @Test
+    @Tag("long")
     void entriesHaveTheBytesAndSizesOfDecodedProjections() {
         forEachSeed(items -> {
             Item item = items.item();
@@ -100,6 +102,7 @@ class IndexEntryTest {
     }
 
     @Test
+    @Tag("long")
     void changesAndTheirCostsAreThoseOfDecodedProjections() {
         forEachSeed(items -> {
             Item before = items.item();

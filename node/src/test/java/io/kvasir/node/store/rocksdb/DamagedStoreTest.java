@@ -1,5 +1,6 @@
 package io.kvasir.node.store.rocksdb;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -109,6 +110,7 @@ class DamagedStoreTest {
     }
 
     @Test
+    @Tag("long")
     void namesEveryWrongKeyWhicheverByteIsCorrupt() throws Exception {
         stored();
         Path newer = overwritten();

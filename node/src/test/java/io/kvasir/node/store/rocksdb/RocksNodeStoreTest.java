@@ -1,5 +1,6 @@
 package io.kvasir.node.store.rocksdb;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,6 +156,7 @@ class RocksNodeStoreTest {
 
     /// Each block of an SST file is longer than the step.
     @Test
+    @Tag("long")
     void opensWhicheverBlockOfAnSstFileIsCorrupt() throws Exception {
         try (RocksNodeStore store = open()) {
             filled(store, ONE);
