@@ -115,7 +115,6 @@ class ConnectorIT {
     }
 
     @Test
-    @Tag("soak")
     void deliversEachChangeOnceThroughAKillASplitAndAMerge() throws IOException {
         TestTable table = TestTable.create(client, "Busy", StreamView.NEW_IMAGE);
         try (Workload workload = new Workload(table, 2500);

@@ -59,7 +59,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -102,7 +102,6 @@ class IndexRepairIT {
     }
 
     @Test
-    @Tag("soak")
     void repairsMoreThanACheckReportsWhileItemsAreWrittenAndDeleted() {
         int items = 1_050;
         create("repaired-in-use", items);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -23,7 +23,6 @@ import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
 /// A test of the Kinesis Client Library, the most common stream consumer. It follows shards from
 /// parents to children and stores checkpoints in tables.
 @ExtendWith(Cluster.class)
-@Tag("soak")
 class KinesisLibraryIT {
     private static final String TABLE = "streamed-to-kinesis";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
