@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A runner that runs worlds with one seed after another until a run fails.
@@ -21,6 +22,11 @@ public final class Simulations {
     /// One in this many runs is repeated, and both must produce identical events. All transaction
     /// runs are repeated.
     private static final int TWICE_ONE_IN = 10;
+
+    /// The further runs of `FEATURES` for each seed of a search through several worlds. It is the
+    /// only one with most of the code, and each of its runs has only half of the features and
+    /// faults.
+    private static final int FURTHER_FEATURE_RUNS = 7;
 
     private static final double NANOS_PER_MINUTE = 60e9;
 
@@ -61,6 +67,10 @@ public final class Simulations {
                                                 worlds,
                                                 seeds == 1 || number % TWICE_ONE_IN == 0,
                                                 runs)
+                                        .or(() ->
+                                                seeds > 1
+                                                        ? furtherFailure(seed, worlds, runs)
+                                                        : Optional.empty())
                                         .ifPresent(f -> first.compareAndSet(null, f));
                                 completed.incrementAndGet();
                             }
@@ -79,6 +89,17 @@ public final class Simulations {
                 runs.get(),
                 runs.get() / minutes,
                 Optional.ofNullable(first.get()));
+    }
+
+    private static Optional<Failure> furtherFailure(
+            Seed seed, Set<World> worlds, AtomicInteger runs) {
+        if (worlds.size() == 1 || !worlds.contains(World.FEATURES)) {
+            return Optional.empty();
+        }
+        return IntStream.range(0, FURTHER_FEATURE_RUNS)
+                .mapToObj(number -> failure(seed.fork(number), Set.of(World.FEATURES), false, runs))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     private static Optional<Failure> failure(

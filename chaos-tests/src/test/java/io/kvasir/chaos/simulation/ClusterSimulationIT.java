@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.testkit.Seed;
@@ -8,6 +7,7 @@ import io.kvasir.testkit.Seeds;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")

@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.simulation.cluster.RunResult;
@@ -9,6 +8,7 @@ import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.ClusterOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Simulation tests of one partition. Clients write and read while replicas crash, are cut off from

@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static io.kvasir.chaos.simulation.RegionHistory.Kind.DELETE;
 import static io.kvasir.chaos.simulation.RegionHistory.Kind.EXPIRING;
 import static io.kvasir.chaos.simulation.RegionHistory.Kind.PUT;
@@ -12,6 +11,7 @@ import io.kvasir.testkit.checker.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

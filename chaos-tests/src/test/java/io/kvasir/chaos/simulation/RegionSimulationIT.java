@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.testkit.Seed;
@@ -8,6 +7,7 @@ import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.checker.Verdict;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")

@@ -1,6 +1,5 @@
 package io.kvasir.control.placement;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.control.observed.NodeCapacity;
@@ -48,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A simulation that runs the planner on an obedient cluster until it converges. Scale it up with

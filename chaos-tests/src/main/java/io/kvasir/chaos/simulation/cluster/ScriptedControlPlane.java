@@ -143,7 +143,8 @@ public final class ScriptedControlPlane {
 
     /// As on a node, the counts are split too, and a ReadIndex follows.
     private void split(Replica parent, Bytes at) {
-        PartitionId child = new PartitionId(FIRST_CHILD + splits++);
+        PartitionId child = nextChild();
+        splits++;
         Epoch epoch = parent.state().epoch();
         List<Member> peers = parent.status().members();
         double share = random.nextDouble();
@@ -161,6 +162,11 @@ public final class ScriptedControlPlane {
                         .submit(split)
                         .thenCompose(done -> parent.log().readBarrier().thenApply(_ -> done)),
                 done -> nodes.simulation.trace("split of " + parent.partition() + done));
+    }
+
+    /// The id of the partition that the next split creates.
+    public PartitionId nextChild() {
+        return new PartitionId(FIRST_CHILD + splits);
     }
 
     /// The number of splits that were proposed.

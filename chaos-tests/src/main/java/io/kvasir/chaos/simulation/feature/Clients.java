@@ -2,12 +2,15 @@ package io.kvasir.chaos.simulation.feature;
 
 import io.kvasir.chaos.simulation.cluster.SimulatedNodes;
 import io.kvasir.chaos.simulation.cluster.SimulatedRouter;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.Index;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -29,6 +32,11 @@ final class Clients implements FeatureWorkload {
     private final Deque<Session> idle = new ArrayDeque<>();
 
     private final List<Runnable> checks = new ArrayList<>();
+
+    /// Routers that have a map from before a split, by its child. Each serves one read, because the
+    /// first rejection corrects the map.
+    private final Map<PartitionId, SimulatedRouter> outdated = new HashMap<>();
+
     private long lastId;
 
     Clients(FeatureRun run) {
@@ -64,9 +72,34 @@ final class Clients implements FeatureWorkload {
         }
     }
 
+    /// Has the first session that writes in a split's child read its item through a router that
+    /// still knows only the parent.
+    void expectChild(PartitionId child) {
+        outdated.put(child, run.controlPlane().staleRouter());
+    }
+
     /// A stale read is most likely just after a write.
     private void afterWrite(Session session, Write write) {
-        if (run.chance(0.5)) {
+        SimulatedRouter unaware =
+                run.controlPlane()
+                        .leader(write.key())
+                        .map(leader -> outdated.remove(leader.partition()))
+                        .orElse(null);
+        if (unaware != null && unaware.core.map().table(write.table().name).isPresent()) {
+            new Reader(
+                            run,
+                            session,
+                            unaware,
+                            write.table(),
+                            /* isStrong= */ false,
+                            /* hasToken= */ true,
+                            _ -> idle.add(session))
+                    .get(write.name());
+        } else if (run.mix.has(SimulatedFault.SMALL_BATCHES)
+                && write.table().has(Feature.GLOBAL_INDEXES)
+                && run.chance(0.3)) {
+            new Reader(run, session, write.table(), true, _ -> idle.add(session)).readAnyIndex();
+        } else if (run.chance(0.5)) {
             read(session, write.table(), write.name());
         } else {
             idle.add(session);

@@ -60,6 +60,7 @@ public class FeatureRun extends TransactionScenario {
     private static final Duration DISK_DELAY_MAX = Duration.ofMillis(200);
     private static final List<Duration> APPLY_DELAYS_MAX =
             List.of(Duration.ofMillis(30), Duration.ofMillis(150), Duration.ofMillis(900));
+    private static final Duration SPLIT_APPLY_DELAY_MAX = Duration.ofSeconds(3);
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration SWEEPS = Duration.ofSeconds(1);
 
@@ -124,7 +125,7 @@ public class FeatureRun extends TransactionScenario {
     @Override
     protected FaultPlan faults() {
         return new FaultPlan(nodes.names, ROUNDS, STEPS)
-                .add(4, _ -> controlPlane.split(splitKey()))
+                .add(4, this::split)
                 .add(5, _ -> controlPlane.merge())
                 .add(2, _ -> Optional.ofNullable(alterations.poll()).ifPresent(Runnable::run))
                 .add(1, _ -> controlPlane.publishStaleMap())
@@ -142,6 +143,17 @@ public class FeatureRun extends TransactionScenario {
                 .add(
                         weight(SimulatedFault.SLOW_APPLIES, 4),
                         node -> nodes.cluster.delayApplying(node, any(APPLY_DELAYS_MAX)));
+    }
+
+    /// With slow applies, a node often goes on serving the parent's whole range for seconds.
+    private void split(String node) {
+        Bytes at = splitKey();
+        if (mix.has(SimulatedFault.SLOW_APPLIES) && chance(0.7)) {
+            nodes.cluster.delayApplying(node, SPLIT_APPLY_DELAY_MAX);
+            controlPlane.publishStaleMap();
+            clients.expectChild(controlPlane.nextChild());
+        }
+        controlPlane.split(at);
     }
 
     private int weight(SimulatedFault fault, int weight) {

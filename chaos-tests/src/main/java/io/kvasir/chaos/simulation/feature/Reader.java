@@ -55,14 +55,33 @@ final class Reader {
             SimulatedTable table,
             boolean isStrong,
             Consumer<Boolean> done) {
+        this(
+                run,
+                session,
+                run.clients.router(),
+                table,
+                isStrong,
+                !isStrong && run.chance(0.6),
+                done);
+    }
+
+    /// @param hasToken whether an eventual read sends the session's token
+    Reader(
+            FeatureRun run,
+            Session session,
+            SimulatedRouter router,
+            SimulatedTable table,
+            boolean isStrong,
+            boolean hasToken,
+            Consumer<Boolean> done) {
         this.run = run;
         this.session = session;
-        this.router = run.clients.router();
+        this.router = router;
         this.table = table;
         this.known = router.core.map().table(table.name).orElseThrow();
         this.withExpired = run.chance(0.2);
         this.isStrong = isStrong;
-        this.hasToken = !isStrong && run.chance(0.6);
+        this.hasToken = hasToken;
         this.done = done;
         this.begun = run.now();
     }
@@ -88,6 +107,14 @@ final class Reader {
         } else {
             getBatch(names(name));
         }
+    }
+
+    /// Reads one of the indexes that the router knows, or else the table.
+    void readAnyIndex() {
+        readAll(
+                known.indexes().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(run.any(known.indexes())));
     }
 
     /// Reads the whole table, or a whole index.
@@ -136,7 +163,7 @@ final class Reader {
         return new GetItem(table.name, table.keyAttributes(name), options());
     }
 
-    private void get(String name) {
+    void get(String name) {
         send(
                 getItem(name),
                 reply -> {

@@ -1,6 +1,5 @@
 package io.kvasir.chaos.simulation.feature;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvasir.chaos.simulation.cluster.ScriptedControlPlane;
@@ -12,6 +11,7 @@ import io.kvasir.node.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A global index whose partitions are slow or silent, or whose backfill competes with writes.
