@@ -79,21 +79,23 @@
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The version that netty-bom names. -->
-    <tcnative.version>2.0.81.Final</tcnative.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <ratis.version>3.3.0</ratis.version>
+    <!-- Ratis's own copy of Netty, gRPC and Protobuf. It is released more often than Ratis. -->
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jackson.version>2.22.4</jackson.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>5.0.0</pcollections.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.5.7-29</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -105,7 +107,7 @@
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <lucene.version>10.3.2</lucene.version>
     <archunit.version>1.5.0</archunit.version>
     <helm-java.version>0.0.15</helm-java.version>
@@ -191,6 +193,7 @@
 
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
+      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis-thirdparty.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
