@@ -323,6 +323,43 @@ class BackupSetupCommandTest {
     }
 
     @Test
+    void aSetupSealsOnlyForAFirstKeyAndRecordsThatInTheFile() throws IOException {
+        describe("");
+        responses.put("DescribeBackupSetup", "cluster:2 accepts_authorities:true");
+        List.of("SealArchive", "DescribeSeal").forEach(each -> responses.put(each, ""));
+        String setup = "backup setup " + access.getLocation();
+        assertThat(run(setup + " --recovery-file " + directory.resolve("new") + " --key-file"))
+                .isZero();
+        assertThat(calls).doesNotContain("SealArchive");
+
+        Files.delete(file);
+        assertThat(run(setup + " --recovery-file")).isZero();
+        assertThat(calls).containsOnlyOnce("SealArchive");
+        assertThat(RecoveryFile.read(file).isSealed()).isFalse();
+
+        responses.put("DescribeSeal", "state:SEALED");
+        assertThat(run(setup + " --recovery-file")).isZero();
+        responses.put("DescribeSeal", "");
+        assertThat(run(setup + " --recovery-file")).isZero();
+        assertThat(calls).containsOnlyOnce("SealArchive");
+        assertThat(RecoveryFile.read(file).isSealed()).isTrue();
+    }
+
+    @Test
+    void aRebuildAcceptsUnencryptedObjectsOnlyOnRequestAndWithoutASeal() throws IOException {
+        archive();
+        describe("rebuild{source_cluster:1}");
+        assertThat(run("backup rebuild")).isZero();
+        assertThat(changes).noneMatch(each -> each.contains("accepts_unencrypted"));
+
+        assertThat(run("backup rebuild --accept-unencrypted")).isZero();
+        assertThat(changes).anyMatch(each -> each.contains("accepts_unencrypted: true"));
+
+        new RecoveryFile(new ClusterId(1), access, true).write(file);
+        assertThat(run("backup rebuild --accept-unencrypted")).isEqualTo(2);
+    }
+
+    @Test
     void aRebuildRejectsAnUnencryptedMap() throws IOException {
         try (ObjectStore objects = Archive.of(access).store()) {
             new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(KEY))), 1)
@@ -488,7 +525,7 @@ class BackupSetupCommandTest {
             new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(rotated))), 2)
                     .writeSetup(
                             ArchivedSetup.newBuilder()
-                                    .setSetup(access.toBuilder().addKeys(KEY))
+                                    .setSetup(access.toBuilder().addKeys(KEY).setRebuild(BackupSetup.Rebuild.newBuilder().setSourceCluster(1)))
                                     .build());
         }
         new RecoveryFile(new ClusterId(2), access).write(file);

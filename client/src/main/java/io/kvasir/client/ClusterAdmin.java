@@ -48,6 +48,8 @@ import io.kvasir.proto.v1.RecoverPartitionsRequest;
 import io.kvasir.proto.v1.RecoverPartitionsResponse;
 import io.kvasir.proto.v1.RepairIndexRequest;
 import io.kvasir.proto.v1.ScrubPartitionsRequest;
+import io.kvasir.proto.v1.SealRequest;
+import io.kvasir.proto.v1.SealStatus;
 import io.kvasir.proto.v1.SetLeaderZoneRequest;
 import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TableResponse;
@@ -255,6 +257,23 @@ public final class ClusterAdmin {
         return calls.call(
                 BackupAdminGrpc.getChangeBackupSetupMethod(),
                 ChangeBackupSetupRequest.newBuilder().setSetup(setup).build());
+    }
+
+    /// Starts to seal an encrypted archive, which then accepts the unencrypted objects that it has
+    /// now, and no later ones. The caller vouches for them.
+    ///
+    /// @param archive empty for the default archive
+    public SealStatus sealArchive(String archive) {
+        return calls.call(
+                BackupAdminGrpc.getSealArchiveMethod(),
+                SealRequest.newBuilder().setArchive(archive).build());
+    }
+
+    /// Returns the progress of [#sealArchive].
+    public SealStatus describeSeal(String archive) {
+        return calls.call(
+                BackupAdminGrpc.getDescribeSealMethod(),
+                SealRequest.newBuilder().setArchive(archive).build());
     }
 
     /// Removes a stopped node that holds no replicas from the cluster.

@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
             RebuildCommand.class,
             RestoreTableCommand.class,
             ScheduleCommand.class,
+            SealCommand.class,
             VerifyArchiveCommand.class
         },
         mixinStandardHelpOptions = true,

@@ -70,6 +70,12 @@ public final class RebuildCommand implements Callable<Integer> {
                     "Restore the latest moment that all tables have, so that no transaction is restored in part.")
     private boolean atCommon;
 
+    @Option(
+            names = "--accept-unencrypted",
+            description =
+                    "Also restore unencrypted objects that 0.6.0 left unsealed. Any writer of the archive can forge them.")
+    private boolean acceptsUnencrypted;
+
     public RebuildCommand(Screen screen) {
         this.screen = screen;
     }
@@ -77,6 +83,9 @@ public final class RebuildCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         RecoveryFile recovery = RecoveryFile.read(file);
+        if (acceptsUnencrypted) {
+            recovery.requireUnsealed();
+        }
         BackupSetup.Builder access = recovery.access().toBuilder().setArchive("to rebuild from");
         credentials.complete(access, screen);
         trust.complete(access, System.getenv(), screen);
@@ -167,6 +176,7 @@ public final class RebuildCommand implements Callable<Integer> {
                         .setSourceWrittenAtMs(source.lastSeenMs())
                         .setIsCopy(isCopy)
                         .setAtCommon(atCommon)
+                        .setAcceptsUnencrypted(acceptsUnencrypted)
                         .setLacksData(
                                 source.unfinishedFrom().isPresent()
                                         || source.historyMismatch().isPresent())

@@ -19,6 +19,7 @@ import io.kvasir.model.table.managed.Recovery;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.SealStatus;
 import io.kvasir.runtime.config.ClusterSetting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,7 +118,7 @@ public final class SetupCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         if (days != null && (days < 0 || days > Recovery.DAYS_MAX)) {
             throw new InvalidArgumentException(
                     "--days is " + days + "; it must be from 0 to " + Recovery.DAYS_MAX);
@@ -128,7 +129,10 @@ public final class SetupCommand implements Callable<Integer> {
             List<BackupSetup> files = read(before, pending, file);
             BackupSetup setup = wanted(before, files);
             Archive.of(setup).store().close();
-            RecoveryFile written = new RecoveryFile(new ClusterId(before.getCluster()), setup);
+            ClusterId cluster = new ClusterId(before.getCluster());
+            boolean hadFile = Files.exists(file);
+            boolean wasSealed = hadFile && RecoveryFile.read(file).isSealed();
+            RecoveryFile written = new RecoveryFile(cluster, setup, wasSealed);
             boolean wasPending = Files.exists(pending);
             written.write(pending);
             BackupSetupStatus after;
@@ -151,8 +155,31 @@ public final class SetupCommand implements Callable<Integer> {
             if (!after.getSetup().getSkipsSchedule()) {
                 schedule(client);
             }
+            // A repeat after an interruption finds its new key in the pending file.
+            boolean isFirstKey = !before.hasSetup() && keyFile == null && !hadFile;
+            // Both features came with level 12.
+            if (before.getAcceptsAuthorities() && !wasSealed && seal(client.admin(), isFirstKey)) {
+                new RecoveryFile(cluster, setup, true).write(file);
+            }
         }
         return 0;
+    }
+
+    /// Returns whether the archive is sealed. All that it holds is older than a first key, but
+    /// anybody may have written to one whose key was used before.
+    private boolean seal(ClusterAdmin admin, boolean isFirstKey)
+            throws IOException, InterruptedException {
+        try {
+            SealStatus status = admin.describeSeal("");
+            if (isFirstKey && status.getState() == SealStatus.State.UNSEALED) {
+                status = admin.sealArchive("");
+            }
+            return SealCommand.await(screen, admin, "", status).getState()
+                    == SealStatus.State.SEALED;
+        } catch (KvasirException e) {
+            screen.warn("the archive may not be sealed; see `kvasir backup seal`: " + e.reason());
+            return false;
+        }
     }
 
     /// Never accepts another cluster's file, which the command would overwrite.

@@ -1,10 +1,12 @@
 package io.kvasir.cli.backup;
 
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.ArchiveVerifier;
 import io.kvasir.archive.format.ArchiveVerifier.Report;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.PlainObjects;
 import io.kvasir.archive.setup.ArchivedCluster;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archive;
@@ -20,10 +22,12 @@ import io.kvasir.runtime.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +71,12 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
                     "Take the location, credentials and keys from the file of `backup setup`.")
     private @Nullable Path recoveryFile;
 
+    @Option(
+            names = "--accept-unencrypted",
+            description =
+                    "Also accept unencrypted objects that 0.6.0 left unsealed in an encrypted archive.")
+    private boolean acceptsUnencrypted;
+
     public VerifyArchiveCommand(Screen screen) {
         this.screen = screen;
     }
@@ -86,6 +96,9 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
                 recoveryFile == null
                         ? Optional.empty()
                         : Optional.of(RecoveryFile.read(recoveryFile));
+        if (acceptsUnencrypted) {
+            recovery.ifPresent(RecoveryFile::requireUnsealed);
+        }
         Archive archive =
                 recovery.map(file ->
                                 Archive.of(
@@ -94,10 +107,16 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
         AtomicLong objects = new AtomicLong();
         AtomicLong bytes = new AtomicLong();
         try (ObjectStore store = archive.store()) {
+            Optional<ArchivedCluster> cluster =
+                    recovery.map(file -> ArchivedCluster.latest(store, file, 0));
             BackupStore opened =
-                    recovery.map(file -> ArchivedCluster.latest(store, file, 0).store())
-                            .orElseGet(() -> new BackupStore(store, keys(archive)));
+                    cluster.map(ArchivedCluster::store)
+                            .orElseGet(() -> new BackupStore(store, keys(archive)))
+                            .with(acceptsUnencrypted ? PlainObjects.ALL : PlainObjects.SEALED);
             return print(
+                    cluster.filter(_ -> id.isEmpty())
+                            .flatMap(each ->
+                                    new ArchiveMarks(opened, each.id().value()).copiesProblem()),
                     ProgressDisplay.showing(
                             screen,
                             () ->
@@ -135,9 +154,12 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
         return Archive.parse("to verify", ArchiveLocation.of(location));
     }
 
-    private int print(Report report) {
+    /// @param ofCopies why a rebuild would reject the map or the users
+    private int print(Optional<String> ofCopies, Report report) {
+        List<String> problems =
+                Stream.concat(report.problems().stream(), ofCopies.stream()).distinct().toList();
         boolean isEmpty = report.backups() == 0 && report.tables() == 0;
-        boolean isIntact = report.problems().isEmpty() && !isEmpty;
+        boolean isIntact = problems.isEmpty() && !isEmpty;
         if (output.isJson()) {
             Json json =
                     Json.object()
@@ -146,13 +168,13 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
                             .put("tables", report.tables())
                             .put("objects", report.objects())
                             .put("bytes", report.bytes())
-                            .put("problems", report.problems())
+                            .put("problems", problems)
                             .put("gaps", report.gaps());
             screen.out().println(json.text());
         } else {
             Screen safe = screen.escapingControls();
             report.gaps().forEach(safe::warn);
-            report.problems().forEach(safe.out()::println);
+            problems.forEach(safe.out()::println);
             screen.out()
                     .printf(
                             Locale.ROOT,
@@ -161,7 +183,7 @@ public final class VerifyArchiveCommand implements Callable<Integer> {
                             Plural.of(report.tables(), "table"),
                             Plural.of(report.objects(), "data object"),
                             Figures.bytes(report.bytes()),
-                            isIntact ? "intact" : Plural.of(report.problems().size(), "problem"));
+                            isIntact ? "intact" : Plural.of(problems.size(), "problem"));
         }
         if (isEmpty) {
             screen.err().println("error: the location holds no backups and no recovery data");

@@ -246,7 +246,7 @@ final class JobServices {
     Stream<BindableService> grpc(CallDispatcher dispatcher, ApiOperations operations) {
         return Stream.of(
                 new BackupsService(backups, dispatcher),
-                new BackupAdminService(setupEditor, dispatcher),
+                new BackupAdminService(setupEditor, backups, dispatcher),
                 new BulkOperationsService(bulk, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),
                 regions.service(operations::handleForwarded));

@@ -2,6 +2,7 @@ package io.kvasir.router.config;
 
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.ConfigCopies;
+import io.kvasir.archive.format.PlainObjects;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
@@ -38,7 +39,8 @@ public final class ArchivesCheck {
                 if (archive.store() instanceof DirectoryObjectStore directory) {
                     probe(archive, () -> excluded.requireApart(directory.root()));
                 }
-                BackupStore store = BackupStore.of(archive);
+                // If the change adds a key, the archive is sealed only afterwards.
+                BackupStore store = BackupStore.of(archive).with(PlainObjects.ALL);
                 if (!store.isEncrypted()
                         && old.all().stream()
                                 .anyMatch(each ->

@@ -351,6 +351,9 @@ public record BackupSetupEditor(
                 }
                 LockSupport.parkNanos(POLL.toNanos());
             }
+            if (proposal.hasActive() && !old.getKeys(0).equals(after.getActive().getKeys(0))) {
+                quietly(() -> awaitCopies(marks, caller));
+            }
             return status(after).toBuilder().addAllRouters(routers).build();
         } catch (RuntimeException e) {
             throw e instanceof RequestFailedException failed
@@ -359,6 +362,15 @@ public record BackupSetupEditor(
                     : new RequestFailedException(
                             ErrorCode.OUTCOME_UNKNOWN,
                             "the new setup may be active; repeat the command: " + e.getMessage());
+        }
+    }
+
+    /// Waits until the map and the users are rewritten with the new key, which alone vouches for
+    /// them. A forged copy never is, and must not prevent the rotation.
+    private void awaitCopies(ArchiveMarks marks, Caller caller) {
+        Deadline end = share(caller.deadline(), 3);
+        while (!within(caller, () -> marks.copiesProblem().isEmpty()) && !end.isExpired()) {
+            LockSupport.parkNanos(POLL.toNanos());
         }
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.PlainObjects;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.archive.store.StoreProbe;
@@ -107,9 +108,12 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
                 opened.get("").store(), marks(opened, setup).directory(), setup.getRevision());
     }
 
+    /// The store accepts unsealed objects, because it only checks for a history, and seals come
+    /// after the setup.
     ArchiveMarks marks(Archives opened, BackupSetup setup) {
         return new ArchiveMarks(
-                new BackupStore(opened.get("").store(), ArchiveKeys.of(setup.getKeysList())),
+                new BackupStore(opened.get("").store(), ArchiveKeys.of(setup.getKeysList()))
+                        .with(PlainObjects.ALL),
                 cluster.getAsLong());
     }
 }

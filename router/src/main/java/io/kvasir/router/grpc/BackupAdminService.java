@@ -2,6 +2,7 @@ package io.kvasir.router.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.kvasir.jobs.backup.Backups;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.BackupAdminGrpc;
@@ -11,7 +12,7 @@ import java.util.Optional;
 /// The kvasir.v1.BackupAdmin service.
 ///
 /// @param editor empty if the router does not have `cluster-config`
-public record BackupAdminService(Optional<BackupSetupEditor> editor, CallDispatcher dispatcher)
+public record BackupAdminService(Optional<BackupSetupEditor> editor, Backups backups, CallDispatcher dispatcher)
         implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
@@ -27,6 +28,8 @@ public record BackupAdminService(Optional<BackupSetupEditor> editor, CallDispatc
                                                 request.getSetup(),
                                                 caller,
                                                 ConfigurationService.audit(caller)))
+                .blocking(BackupAdminGrpc.getSealArchiveMethod(), backups::sealArchive)
+                .blocking(BackupAdminGrpc.getDescribeSealMethod(), backups::describeSeal)
                 .build();
     }
 

@@ -94,6 +94,16 @@ final class MethodRules {
         addConfigChange(ConfigurationGrpc.getPutUsersMethod());
         addConfigChange(ConfigurationGrpc.getChangeSettingsMethod());
         addConfigChange(BackupAdminGrpc.getChangeBackupSetupMethod());
+        addArchiveTrust();
+    }
+
+    /// These decide what a restore trusts, as the setup does, and so need its actions.
+    private void addArchiveTrust() {
+        Permission change = Permission.kvasir("ChangeBackupSetup", Resource.ACCOUNT);
+        once(BackupAdminGrpc.getSealArchiveMethod(), _ -> change);
+        once(
+                BackupAdminGrpc.getDescribeSealMethod(),
+                _ -> Permission.kvasir("DescribeBackupSetup", Resource.ACCOUNT));
     }
 
     @SuppressWarnings("unchecked") // `add` pairs each method with a rule for its request type.

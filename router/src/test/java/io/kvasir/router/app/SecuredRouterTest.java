@@ -190,6 +190,8 @@ class SecuredRouterTest {
             ChangeSettings | kvasir:ChangeSettings | |
             DescribeBackupSetup | kvasir:DescribeBackupSetup | |
             ChangeBackupSetup | kvasir:ChangeBackupSetup | |
+            SealArchive | kvasir:ChangeBackupSetup | |
+            DescribeSeal | kvasir:DescribeBackupSetup | |
             RaiseReplicationFactor | kvasir:RaiseReplicationFactor | |
             FinalizeUpgrade | kvasir:FinalizeUpgrade | |
             ChangeControlPlane | kvasir:ChangeControlPlane | |

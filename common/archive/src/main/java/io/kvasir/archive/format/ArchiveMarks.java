@@ -196,4 +196,20 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
     public ArchivedSetup readSetup() {
         return archive.getAuthentic(directory() + SETUP, ArchivedSetup.parser());
     }
+
+    /// Like [#readSetup], but accepts only the store's first key.
+    public ArchivedSetup readCurrentSetup() {
+        return archive.getCurrent(directory() + SETUP, ArchivedSetup.parser());
+    }
+
+    /// Returns why a rebuild would reject the cluster's newest map or users.
+    public Optional<String> copiesProblem() {
+        try {
+            var _ = MapCopies.newestAuthentic(archive, cluster);
+            var _ = ConfigCopies.newest(archive, cluster);
+            return Optional.empty();
+        } catch (CorruptArchiveException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
+    }
 }

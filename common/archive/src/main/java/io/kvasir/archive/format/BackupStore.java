@@ -4,7 +4,10 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.Funnels;
+import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -28,7 +31,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// An object store of protobuf messages. An object is `KVAR ‖ format (1 B) ‖ encrypted (1 B) ‖ zstd
-/// frame ‖ SHA-256`. The checksum also covers the name, which detects swapped objects.
+/// frame ‖ SHA-256`. The checksum also covers the name, which detects swapped objects. A store with
+/// a key reads an unencrypted object only if a [Seal] lists it.
 ///
 /// Methods throw [UncheckedIOException] if the store fails, and [CorruptArchiveException] for a bad
 /// object.
@@ -48,6 +52,8 @@ public final class BackupStore {
     private final int objectBytes;
     private final Runnable beforeWrite;
     private final ReadAhead readAhead;
+    private final PlainObjects plain;
+    private final Seal seal = new Seal(this);
     private final Cache<String, IdleSpanList> idleSpans =
             CacheBuilder.newBuilder().maximumSize(IDLE_SPANS_CACHED_MAX).build();
 
@@ -58,7 +64,7 @@ public final class BackupStore {
     /// @param objectBytes the approximate uncompressed size of data objects, which also bounds the
     ///   memory of readers
     public BackupStore(ObjectStore store, ArchiveKeys keys, int objectBytes) {
-        this(store, keys, objectBytes, () -> {}, ReadAhead.NONE);
+        this(store, keys, objectBytes, () -> {}, ReadAhead.NONE, PlainObjects.SEALED);
     }
 
     private BackupStore(
@@ -66,7 +72,9 @@ public final class BackupStore {
             ArchiveKeys keys,
             int objectBytes,
             Runnable beforeWrite,
-            ReadAhead readAhead) {
+            ReadAhead readAhead,
+            PlainObjects plain) {
+        this.plain = plain;
         this.readAhead = readAhead;
         this.beforeWrite = beforeWrite;
         this.objectBytes = objectBytes;
@@ -90,15 +98,19 @@ public final class BackupStore {
 
     /// @param check runs before each write and deletion, and throws to prevent it
     public BackupStore guardedBy(Runnable check) {
-        return new BackupStore(store, keys, objectBytes, check, readAhead);
+        return new BackupStore(store, keys, objectBytes, check, readAhead, plain);
     }
 
     public BackupStore withKeys(ArchiveKeys others) {
-        return new BackupStore(store, others, objectBytes, beforeWrite, readAhead);
+        return new BackupStore(store, others, objectBytes, beforeWrite, readAhead, plain);
     }
 
     public BackupStore with(ReadAhead reads) {
-        return new BackupStore(store, keys, objectBytes, beforeWrite, reads);
+        return new BackupStore(store, keys, objectBytes, beforeWrite, reads, plain);
+    }
+
+    public BackupStore with(PlainObjects rule) {
+        return new BackupStore(store, keys, objectBytes, beforeWrite, readAhead, rule);
     }
 
     public ReadAhead readAhead() {
@@ -122,7 +134,7 @@ public final class BackupStore {
         try (InputStream in = store.open(name)) {
             byte[] start = in.readNBytes(end);
             return start.length == end && start[HEADER_BYTES - 1] == 1
-                    ? Optional.of(HexFormat.of().formatHex(start, HEADER_BYTES, end))
+                    ? Optional.of(keyId(start))
                     : Optional.empty();
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -135,18 +147,77 @@ public final class BackupStore {
         return !keys.isEmpty();
     }
 
-    /// Like `get`, but rejects an unencrypted object, which any writer of the archive could forge.
+    /// Like `get`, but rejects an unencrypted object even if it is sealed.
     <T> T getAuthentic(String name, Parser<T> parser) {
+        return getAuthentic(name, parser, keys.ids());
+    }
+
+    /// Like `getAuthentic`, but accepts only the first key. The others may have been retired
+    /// because they had leaked, and routers rewrite such an object after a rotation.
+    <T> T getCurrent(String name, Parser<T> parser) {
+        return getAuthentic(name, parser, keys.ids().stream().limit(1).toList());
+    }
+
+    private <T> T getAuthentic(String name, Parser<T> parser, List<String> keyIds) {
         try {
             byte[] object = store.get(name, CONTENT_BYTES_MAX);
             byte[] frame = frame(name, object);
             if (object[HEADER_BYTES - 1] == 0) {
                 throw new CorruptArchiveException(name, "is not encrypted, so it may be forged");
             }
+            String key = keyId(object);
+            if (!keyIds.contains(key)) {
+                throw new CorruptArchiveException(
+                        name,
+                        "is encrypted with the retired key %s, so it may be forged; only the first key of a file vouches for it"
+                                .formatted(key));
+            }
             return parse(name, frame, parser);
         } catch (IOException e) {
             throw failed(e);
         }
+    }
+
+    private static String keyId(byte[] object) {
+        return HexFormat.of().formatHex(object, HEADER_BYTES, HEADER_BYTES + ArchiveKeys.ID_BYTES);
+    }
+
+    /// Returns the hash by which a [Seal] lists an object; empty unless that exists, and is an
+    /// unencrypted one of this format.
+    Optional<ByteString> plainHash(String name) {
+        try (InputStream in = store.open(name)) {
+            byte[] header = in.readNBytes(HEADER_BYTES);
+            if (!Arrays.equals(header, header(false))) {
+                return Optional.empty();
+            }
+            Hasher hasher = hasher(name).putBytes(header);
+            in.transferTo(Funnels.asOutputStream(hasher));
+            return Optional.of(ByteString.copyFrom(hasher.hash().asBytes()));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private void requireSealed(String name, byte[] object) {
+        // The rule comes first, because it changes only once the seal is complete.
+        if (!plain.acceptsUnsealed()
+                && !seal.lists(
+                        name,
+                        ByteString.copyFrom(hasher(name).putBytes(object).hash().asBytes()))) {
+            throw new CorruptArchiveException(
+                    name,
+                    "is neither encrypted nor sealed, so it may be forged; if it is from before the key, see `kvasir backup seal --help`");
+        }
+    }
+
+    private static byte[] header(boolean isEncrypted) {
+        return ByteBuffer.allocate(HEADER_BYTES)
+                .putInt(MAGIC)
+                .put(FORMAT)
+                .put((byte) (isEncrypted ? 1 : 0))
+                .array();
     }
 
     int objectBytes() {
@@ -159,14 +230,21 @@ public final class BackupStore {
         byte[] frame = Zstd.compress(content.toByteArray(), ZSTD_LEVEL);
         byte[] body = keys.isEmpty() ? frame : keys.encrypt(name, frame);
         ByteBuffer object = ByteBuffer.allocate(HEADER_BYTES + body.length + CHECKSUM_BYTES);
-        object.putInt(MAGIC).put(FORMAT).put((byte) (keys.isEmpty() ? 0 : 1)).put(body);
-        object.put(checksum(name, object.array()));
+        object.put(header(isEncrypted())).put(body).put(checksum(name, object.array()));
+        checkPlainWrite(name);
         try {
             store.put(name, object.array());
         } catch (IOException e) {
             throw failed(e);
         }
+        checkPlainWrite(name);
         return object.capacity();
+    }
+
+    private void checkPlainWrite(String name) {
+        if (!isEncrypted()) {
+            plain.checkWrite(name);
+        }
     }
 
     /// Stores an object whose name is its only information.
@@ -191,7 +269,12 @@ public final class BackupStore {
 
     private Optional<byte[]> findFrame(String name) {
         try {
-            return Optional.of(frame(name, store.get(name, CONTENT_BYTES_MAX)));
+            byte[] object = store.get(name, CONTENT_BYTES_MAX);
+            byte[] frame = frame(name, object);
+            if (isEncrypted() && object[HEADER_BYTES - 1] == 0) {
+                requireSealed(name, object);
+            }
+            return Optional.of(frame);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
@@ -298,12 +381,11 @@ public final class BackupStore {
     }
 
     private static byte[] checksum(String name, byte[] object) {
-        return Hashing.sha256()
-                .newHasher()
-                .putString(name, StandardCharsets.UTF_8)
-                .putBytes(object, 0, object.length - CHECKSUM_BYTES)
-                .hash()
-                .asBytes();
+        return hasher(name).putBytes(object, 0, object.length - CHECKSUM_BYTES).hash().asBytes();
+    }
+
+    private static Hasher hasher(String name) {
+        return Hashing.sha256().newHasher().putString(name, StandardCharsets.UTF_8);
     }
 
     /// Formats a number so that names sort by it.

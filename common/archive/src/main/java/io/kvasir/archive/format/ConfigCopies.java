@@ -37,8 +37,17 @@ public final class ConfigCopies {
 
     /// Returns the newest copy of the newest history that has one. Versions of different histories
     /// cannot be compared.
+    ///
+    /// @throws CorruptArchiveException unless a holder of the first key wrote it
     public static Optional<ClusterConfig> newest(BackupStore archive, long cluster) {
         return names(archive, cluster)
+                .newest(Long.MAX_VALUE, name -> archive.getCurrent(name, ClusterConfig.parser()));
+    }
+
+    /// Reads the newest copy with any key, because a lost cluster's is not rewritten after its
+    /// successor's rotation.
+    static void verify(BackupStore archive, long cluster) {
+        var _ = names(archive, cluster)
                 .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, ClusterConfig.parser()));
     }
 

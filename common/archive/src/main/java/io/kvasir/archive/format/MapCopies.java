@@ -33,18 +33,27 @@ public final class MapCopies {
         return newest(archive, cluster, Long.MAX_VALUE);
     }
 
-    /// Like [#newest], but throws [CorruptArchiveException] unless a holder of a key wrote it.
+    /// Like [#newest], but throws [CorruptArchiveException] unless a holder of the first key wrote
+    /// it.
     public static Optional<MapUpdate> newestAuthentic(BackupStore archive, long cluster) {
         return names(archive, cluster)
-                .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, MapUpdate.parser()));
+                .newest(Long.MAX_VALUE, name -> archive.getCurrent(name, MapUpdate.parser()));
     }
 
-    /// Returns the last map of each history before this one.
+    /// Returns the last map of each history before this one, unless it is unreadable.
     public static List<MapUpdate> abandoned(BackupStore archive, long cluster, long history) {
         return names(archive, cluster).histories().stream()
                 .filter(earlier -> earlier < history)
-                .flatMap(earlier -> newest(archive, cluster, earlier).stream())
+                .flatMap(earlier -> readable(archive, cluster, earlier).stream())
                 .toList();
+    }
+
+    private static Optional<MapUpdate> readable(BackupStore archive, long cluster, long history) {
+        try {
+            return newest(archive, cluster, history);
+        } catch (CorruptArchiveException _) {
+            return Optional.empty();
+        }
     }
 
     /// Returns the history of the newest copy.

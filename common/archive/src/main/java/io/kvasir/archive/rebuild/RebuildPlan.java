@@ -87,6 +87,13 @@ public record RebuildPlan(Rebuild wanted) {
                             stored.toBuilder().setAtCommon(wanted.getAtCommon()).build())
                     : changed("--common", wanted.getAtCommon());
         }
+        if (stored.getAcceptsUnencrypted() != wanted.getAcceptsUnencrypted()
+                && stored.getStage() != Stage.COMPLETE) {
+            return new RebuildStep.Store(
+                    stored.toBuilder()
+                            .setAcceptsUnencrypted(wanted.getAcceptsUnencrypted())
+                            .build());
+        }
         if (begun.attempt().tables().isPresent()) {
             return afterTables(begun, begun.attempt().tables().get());
         }

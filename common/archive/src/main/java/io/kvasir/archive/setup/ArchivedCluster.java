@@ -26,6 +26,14 @@ public record ArchivedCluster(
         ClusterId id, ArchivedSetup archived, List<Heartbeats.Beat> heartbeats, BackupStore store) {
     /// @throws InvalidArgumentException if the file does not fit the archive
     public static ArchivedCluster open(ObjectStore objects, RecoveryFile file, ClusterId id) {
+        return open(objects, file, id, true);
+    }
+
+    /// Only the file's first key vouches for a cluster, because the others may have leaked.
+    ///
+    /// @param mayBeSource excepts the cluster from which the file's own was rebuilt
+    private static ArchivedCluster open(
+            ObjectStore objects, RecoveryFile file, ClusterId id, boolean mayBeSource) {
         BackupStore store = new BackupStore(objects, ArchiveKeys.of(file.access().getKeysList()));
         ArchiveMarks marks = new ArchiveMarks(store, id.value());
         ArchiveMarks.Listing listing = marks.list();
@@ -40,7 +48,10 @@ public record ArchivedCluster(
                             "the recovery file is outdated or wrong: cluster %s encrypts with the key %s, and the file has only %s; use the file of the last `kvasir backup setup`"
                                     .formatted(id, key, String.join(", ", store.keyIds())));
                 });
-        ArchivedSetup archived = marks.readSetup();
+        ArchivedSetup archived =
+                mayBeSource && isSourceOf(new ArchiveMarks(store, file.cluster().value()), id)
+                        ? marks.readSetup()
+                        : marks.readCurrentSetup();
         // The mark counts wherever it is found, because the old location can have several names.
         marks.moved(listing, archived.getSetup().getRevision())
                 .ifPresent(mark -> {
@@ -53,6 +64,14 @@ public record ArchivedCluster(
                 archived,
                 Heartbeats.in(listing),
                 store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())));
+    }
+
+    /// Whether a cluster was rebuilt from another, whose last key it may have retired since.
+    private static boolean isSourceOf(ArchiveMarks rebuilt, ClusterId source) {
+        return rebuilt.cluster() != source.value()
+                && rebuilt.list().hasSetup()
+                && rebuilt.readCurrentSetup().getSetup().getRebuild().getSourceCluster()
+                        == source.value();
     }
 
     /// Finds the cluster that a recovery file stands for. That is the file's own cluster, unless
@@ -96,7 +115,7 @@ public record ArchivedCluster(
                         "cluster %s has a mark that names cluster %s as its successor, but %s holds no setup of that one; copy its objects back, or rebuild the earlier cluster with `kvasir backup rebuild --cluster %1$s`"
                                 .formatted(id, new ClusterId(successor), objects));
             }
-            ArchivedCluster next = open(objects, file, new ClusterId(successor));
+            ArchivedCluster next = open(objects, file, new ClusterId(successor), false);
             Rebuild rebuild = next.archived.getSetup().getRebuild();
             // A mark needs no key, so it counts only if the successor's own setup confirms it.
             if (rebuild.getSourceCluster() == id.value() && !rebuild.getIsCopy()) {

@@ -19,7 +19,9 @@ import java.util.List;
 /// `NAME = VALUE`, so that an operator can correct the location or the credentials.
 ///
 /// @param access has only the location, the credentials, the authorities and the keys
-public record RecoveryFile(ClusterId cluster, BackupSetup access) {
+/// @param isSealed whether the objects from before the key were sealed. Any other unencrypted one
+///   is then forged, even if the seal has vanished from the archive.
+public record RecoveryFile(ClusterId cluster, BackupSetup access, boolean isSealed) {
     private static final int BYTES_MAX = 1 << 20;
     private static final String FORMAT = "kvasir-recovery-file = 1";
     private static final String NOTE =
@@ -27,6 +29,18 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
             # This file equals an administrator's access to the cluster. Keep it away from its machines.
             # To restore everything on a new cluster: kvasir backup rebuild THIS-FILE
             """;
+
+    public RecoveryFile(ClusterId cluster, BackupSetup access) {
+        this(cluster, access, false);
+    }
+
+    /// @throws InvalidArgumentException if no genuine object can need `--accept-unencrypted`
+    public void requireUnsealed() {
+        if (isSealed) {
+            throw new InvalidArgumentException(
+                    "--accept-unencrypted is for an archive that was never sealed; the recovery file says that this one was, so its other unencrypted objects may be forged");
+        }
+    }
 
     /// @throws InvalidArgumentException if it is no recovery file; the message does not quote it
     public static RecoveryFile read(Path file) throws IOException {
@@ -43,6 +57,7 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
         }
         BackupSetup.Builder access = BackupSetup.newBuilder();
         String cluster = "";
+        boolean isSealed = false;
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (line.isEmpty() || line.startsWith("#") || line.equals(FORMAT)) {
@@ -52,6 +67,7 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
             String value = pair.length == 2 ? pair[1] : "";
             switch (pair[0]) {
                 case "cluster" -> cluster = value;
+                case "sealed" -> isSealed = !value.equals("false");
                 case "location" -> access.setLocation(value);
                 case "access-key-id" -> access.setAccessKeyId(value);
                 case "secret-access-key" -> access.setSecretAccessKey(value);
@@ -67,7 +83,7 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
             throw invalid(
                     file, "it needs a cluster of 16 hexadecimal digits, a location and a key");
         }
-        return new RecoveryFile(ClusterId.parse(cluster), access.build());
+        return new RecoveryFile(ClusterId.parse(cluster), access.build(), isSealed);
     }
 
     private static ByteString key(Path file, int line, String value) {
@@ -106,6 +122,9 @@ public record RecoveryFile(ClusterId cluster, BackupSetup access) {
         for (ByteString authority : access.getAuthoritiesList()) {
             text.append("\ncertificate-authority = ")
                     .append(Base64.getEncoder().encodeToString(authority.toByteArray()));
+        }
+        if (isSealed) {
+            text.append("\nsealed = true");
         }
         DurableFiles.replace(
                 file.toAbsolutePath(),

@@ -63,7 +63,23 @@ class ArchiveFormatTest {
             }
         }
 
-        assertHoldsSample(new BackupStore(objects, keys(KEY)));
+        BackupStore encrypted = new BackupStore(objects, keys(KEY));
+        SealTest.seal(encrypted, "seal");
+        assertHoldsSample(encrypted);
+    }
+
+    @Test
+    void aKeyAcceptsUnencryptedObjectsOnlyOnceTheyAreSealed() throws IOException {
+        writeSample(plain);
+        BackupStore encrypted = new BackupStore(objects, keys(KEY));
+
+        assertThat(problems(encrypted)).isNotEmpty().allMatch(each -> each.contains("forged"));
+        assertThatThrownBy(() -> assertHoldsSample(encrypted)).hasMessageContaining("forged");
+        assertHoldsSample(encrypted.with(PlainObjects.ALL));
+
+        SealTest.seal(encrypted, "seal");
+        assertHoldsSample(new BackupStore(objects, keys("f".repeat(64) + "\n" + KEY)));
+        assertThat(problems(encrypted)).isEmpty();
     }
 
     @Test

@@ -73,6 +73,39 @@ class ArchivedClusterTest {
         assertThatThrownBy(() -> latest(KEY)).hasMessageContaining("outdated");
     }
 
+    private ArchivedCluster latestOfBoth() {
+        BackupSetup access = file(ROTATED).access().toBuilder().addKeys(KEY).build();
+        return ArchivedCluster.latest(objects, new RecoveryFile(new ClusterId(1), access), 0);
+    }
+
+    @Test
+    void aRetiredKeyVouchesForNoUsersOrTables() {
+        write(1, 10, null, ROTATED, KEY);
+        BackupStore retired = new BackupStore(objects, ArchiveKeys.of(List.of(KEY)));
+        ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(1);
+        config.getUsersBuilder().setVersion(99);
+        ConfigCopies.write(retired, 0, config.build());
+        MapCopies.write(retired, 0, MapUpdate.newBuilder().setCluster(1).build());
+
+        BackupStore store = latestOfBoth().store();
+        assertThatThrownBy(() -> ConfigCopies.newest(store, 1)).hasMessageContaining("retired");
+        assertThatThrownBy(() -> MapCopies.newestAuthentic(store, 1))
+                .hasMessageContaining("retired");
+        ClusterConfig own = ClusterConfig.newBuilder().setCluster(1).build();
+        assertThat(ConfigCopies.withNewer(store, own)).isEqualTo(own);
+    }
+
+    @Test
+    void aRetiredKeyVouchesForNoSetupOrSuccessor() {
+        write(1, 10, OF_FIRST.toBuilder().setSourceCluster(7).build(), ROTATED, KEY);
+        write(7, 20, OF_FIRST, KEY);
+        assertThatThrownBy(this::latestOfBoth).hasMessageContaining("retired");
+
+        new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(KEY))), 1)
+                .writeSetup(ArchivedSetup.getDefaultInstance());
+        assertThatThrownBy(this::latestOfBoth).hasMessageContainingAll("1/setup", "retired");
+    }
+
     @Test
     void reportsTablesAndUsersOfDifferentHistories() {
         write(1, 10, null, KEY);

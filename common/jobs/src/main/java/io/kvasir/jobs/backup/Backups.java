@@ -41,6 +41,8 @@ import io.kvasir.proto.v1.RestoreItemsResponse;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.RestoreTableRequest;
 import io.kvasir.proto.v1.ScheduleStatus;
+import io.kvasir.proto.v1.SealRequest;
+import io.kvasir.proto.v1.SealStatus;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
@@ -220,6 +222,7 @@ public final class Backups implements AutoCloseable {
                 HistoryJob.KIND,
                 READERS_MAX,
                 new HistoryJob(context, () -> schedule, restores::isReading));
+        runner.register(ArchiveSeal.KIND, 1, lease -> open.seal(lease));
         CaptureJobs captures = new CaptureJobs(context);
         RangeRestore ranges = new RangeRestore(context);
         runner.register(CaptureJobs.SCAN_KIND, WRITERS_MAX, captures);
@@ -253,6 +256,10 @@ public final class Backups implements AutoCloseable {
                 "check the other archives",
                 CHECK_PAUSE,
                 () -> open.checked().stream().skip(1).forEach(each -> each.poll(writer)));
+        threads.repeat(
+                "seal archives that have got a key",
+                Duration.ofSeconds(2),
+                () -> open.seals().values().forEach(ArchiveSeal::poll));
         DefaultRecovery recovery = new DefaultRecovery(managed, context.random());
         threads.repeat(
                 "switch recovery on for new tables",
@@ -287,7 +294,9 @@ public final class Backups implements AutoCloseable {
 
     /// Why tables are not being archived, and what has gone back, as of a few seconds ago.
     public List<HealthProblem> problems() {
-        return Stream.concat(problems.get().stream(), copier.problem().stream()).toList();
+        return Stream.of(problems.get().stream(), copier.problem().stream(), open.sealProblem().stream())
+                .flatMap(each -> each)
+                .toList();
     }
 
     /// The age of the newest restorable state and the schedule's warnings, as of a few seconds ago.
@@ -306,6 +315,20 @@ public final class Backups implements AutoCloseable {
 
     public ScheduleStatus describeSchedule(DescribeScheduleRequest request, Caller caller) {
         return read(caller, schedules::describe);
+    }
+
+    public SealStatus sealArchive(SealRequest request, Caller caller) {
+        return write(
+                caller,
+                () -> {
+                    ArchiveSeal seal = open.seal(context.archive(request.getArchive()));
+                    seal.request();
+                    return seal.describe();
+                });
+    }
+
+    public SealStatus describeSeal(SealRequest request, Caller caller) {
+        return read(caller, () -> open.seal(context.archive(request.getArchive())).describe());
     }
 
     public RestorePoints points() {

@@ -8,11 +8,19 @@ import io.kvasir.archive.format.ReadAhead;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
+import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.Lease;
+import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.HealthReports;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.HealthProblem;
+import io.kvasir.proto.v1.HealthReport;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
@@ -21,13 +29,20 @@ import java.util.stream.Stream;
 /// The archives that a router uses, with their keys. The first is the default.
 ///
 /// @param setup present if the first is that of `kvasir backup setup`
+/// @param seals of the encrypted archives, by name
 record OpenArchives(
         List<Archive> archives,
         List<CheckedArchive> checked,
         SequencedMap<String, BackupStore> stores,
-        Optional<BackupSetup> setup) {
+        Optional<BackupSetup> setup,
+        SequencedMap<String, ArchiveSeal> seals) {
     static final OpenArchives NONE =
-            new OpenArchives(List.of(), List.of(), new LinkedHashMap<>(), Optional.empty());
+            new OpenArchives(
+                    List.of(),
+                    List.of(),
+                    new LinkedHashMap<>(),
+                    Optional.empty(),
+                    new LinkedHashMap<>());
 
     private static final int BUCKET_READS_MAX = 128;
 
@@ -45,6 +60,7 @@ record OpenArchives(
                         .distinct()
                         .toList();
         List<Archive> all = archives.all();
+        SequencedMap<String, ArchiveSeal> seals = new LinkedHashMap<>();
         List<CheckedArchive> checked =
                 all.stream()
                         .map(archive -> {
@@ -54,13 +70,13 @@ record OpenArchives(
                                     isFirst && setup.isPresent()
                                             ? new BackupStore(archive.store(), ArchiveKeys.of(keys))
                                             : BackupStore.of(archive);
+                            ArchiveSeal seal = seal(archive, setup.filter(_ -> isFirst), jobs);
+                            if (store.isEncrypted()) {
+                                seals.put(archive.name(), seal);
+                            }
                             return new CheckedArchive(
                                     archive.name(),
-                                    store.with(
-                                            new ReadAhead(
-                                                    isBucket
-                                                            ? BUCKET_READS_MAX
-                                                            : DIRECTORY_READS_MAX)),
+                                    store.with(seal).with(readAhead(isBucket)),
                                     setup.filter(_ -> isFirst),
                                     isFirst,
                                     cluster,
@@ -75,7 +91,53 @@ record OpenArchives(
                         .toList();
         SequencedMap<String, BackupStore> stores = new LinkedHashMap<>();
         checked.forEach(each -> stores.put(each.view().getName(), each.store()));
-        return new OpenArchives(all, checked, stores, setup);
+        return new OpenArchives(all, checked, stores, setup, seals);
+    }
+
+    private static ReadAhead readAhead(boolean isBucket) {
+        return new ReadAhead(isBucket ? BUCKET_READS_MAX : DIRECTORY_READS_MAX);
+    }
+
+    private static ArchiveSeal seal(Archive archive, Optional<BackupSetup> setup, Jobs jobs) {
+        BackupSetup.Rebuild rebuild = setup.orElse(BackupSetup.getDefaultInstance()).getRebuild();
+        boolean isWaived =
+                rebuild.getAcceptsUnencrypted()
+                        && rebuild.getStage() != BackupSetup.Rebuild.Stage.COMPLETE;
+        return new ArchiveSeal(archive, jobs, isWaived, System::nanoTime);
+    }
+
+    /// Runs a job of [ArchiveSeal#KIND].
+    JobResult seal(Lease lease) {
+        return sealedBy(lease.job())
+                .map(name -> seal(name).run(lease, Objects.requireNonNull(stores.get(name))))
+                .orElse(JobResult.again(Duration.ZERO));
+    }
+
+    private Optional<String> sealedBy(Job job) {
+        return seals.keySet().stream().filter(name -> seal(name).owns(job)).findFirst();
+    }
+
+    ArchiveSeal seal(String name) {
+        return Optional.ofNullable(seals.get(name))
+                .orElseThrow(() ->
+                        new InvalidArgumentException(
+                                "the archive " + name + " has no key, and so needs no seal"));
+    }
+
+    /// The warning of an encrypted archive that still accepts all unencrypted objects.
+    Optional<HealthProblem> sealProblem() {
+        return seals.keySet().stream()
+                .filter(name -> seal(name).acceptedUnsealed())
+                .findFirst()
+                .map(name ->
+                        HealthReports.degraded(
+                                        "archive-unsealed",
+                                        "warning: the archive %s still accepts objects that were written without its key"
+                                                .formatted(name),
+                                        "finish a running upgrade or rebuild; `kvasir backup seal` shows the progress of sealing")
+                                .toBuilder()
+                                .setVerdict(HealthReport.Verdict.HEALTHY)
+                                .build());
     }
 
     /// See [CheckedArchive#latest].
@@ -95,6 +157,9 @@ record OpenArchives(
     /// the rest, so it excludes the jobs whose id ends in its name. The other jobs on that archive
     /// fail at their first write, and so pass to another router.
     boolean allows(Job job) {
+        if (job.kind().equals(ArchiveSeal.KIND) && sealedBy(job).isEmpty()) {
+            return false;
+        }
         return checked.stream()
                 .filter(each ->
                         each.equals(checked.getFirst())

@@ -24,6 +24,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The backup setup can hold certificate authorities for its store.
     public static final Level STORE_AUTHORITIES = REVERTED_DISKS;
 
+    /// Routers seal the unencrypted objects of encrypted archives.
+    public static final Level SEALED_ARCHIVES = REVERTED_DISKS;
+
     /// The level of the previous release. Below it, a cluster opens its data and repairs its
     /// replicas, but evaluates no request. So only replays need to check for a level up to this
     /// one. After a release, raise it to that release's level, and delete the checks up to there.

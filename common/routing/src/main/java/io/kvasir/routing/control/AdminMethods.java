@@ -22,6 +22,7 @@ public final class AdminMethods {
                     "kvasir.v1.Configuration/GetUsers",
                     "kvasir.v1.Configuration/ListSettings",
                     "kvasir.v1.BackupAdmin/DescribeBackupSetup",
+                    "kvasir.v1.BackupAdmin/DescribeSeal",
                     "kvasir.v1.Backups/DescribeBackup",
                     "kvasir.v1.Backups/ListBackups",
                     "kvasir.v1.Backups/DescribeRecovery",
