@@ -323,14 +323,13 @@ class BackupSetupCommandTest {
     }
 
     @Test
-    void aSetupSealsOnlyForAFirstKeyAndRecordsThatInTheFile() throws IOException {
+    void aSetupSealsAndConfirmsOnlyForANewKey() throws IOException {
         describe("");
         responses.put("DescribeBackupSetup", "cluster:2 accepts_authorities:true");
-        List.of("SealArchive", "DescribeSeal").forEach(each -> responses.put(each, ""));
         String setup = "backup setup " + access.getLocation();
         assertThat(run(setup + " --recovery-file " + directory.resolve("new") + " --key-file"))
                 .isZero();
-        assertThat(calls).doesNotContain("SealArchive");
+        assertThat(calls).doesNotContain("SealArchive", "ConfirmArchive");
 
         Files.delete(file);
         assertThat(run(setup + " --recovery-file")).isZero();
@@ -341,7 +340,7 @@ class BackupSetupCommandTest {
         assertThat(run(setup + " --recovery-file")).isZero();
         responses.put("DescribeSeal", "");
         assertThat(run(setup + " --recovery-file")).isZero();
-        assertThat(calls).containsOnlyOnce("SealArchive");
+        assertThat(calls).containsOnlyOnce("SealArchive", "ConfirmArchive");
         assertThat(RecoveryFile.read(file).isSealed()).isTrue();
     }
 
@@ -525,7 +524,12 @@ class BackupSetupCommandTest {
             new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(rotated))), 2)
                     .writeSetup(
                             ArchivedSetup.newBuilder()
-                                    .setSetup(access.toBuilder().addKeys(KEY).setRebuild(BackupSetup.Rebuild.newBuilder().setSourceCluster(1)))
+                                    .setSetup(
+                                            access.toBuilder()
+                                                    .addKeys(KEY)
+                                                    .setRebuild(
+                                                            BackupSetup.Rebuild.newBuilder()
+                                                                    .setSourceCluster(1)))
                                     .build());
         }
         new RecoveryFile(new ClusterId(2), access).write(file);

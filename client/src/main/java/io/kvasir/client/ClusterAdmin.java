@@ -18,6 +18,7 @@ import io.kvasir.proto.v1.CheckHealthRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ConfigurationGrpc;
+import io.kvasir.proto.v1.ConfirmArchiveRequest;
 import io.kvasir.proto.v1.DescribeBackupSetupRequest;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
@@ -274,6 +275,21 @@ public final class ClusterAdmin {
         return calls.call(
                 BackupAdminGrpc.getDescribeSealMethod(),
                 SealRequest.newBuilder().setArchive(archive).build());
+    }
+
+    /// Lets the default archive receive the users' new secrets again, after an administrator's
+    /// access has ended. Returns whether any were being withheld.
+    ///
+    /// @param keyId that of your own copy of the archive's key
+    /// @throws InvalidRequestException if the archive has another location or key
+    public boolean confirmArchive(String location, String keyId) {
+        return calls.call(
+                        BackupAdminGrpc.getConfirmArchiveMethod(),
+                        ConfirmArchiveRequest.newBuilder()
+                                .setLocation(location)
+                                .setKeyId(keyId)
+                                .build())
+                .getWasWithheld();
     }
 
     /// Removes a stopped node that holds no replicas from the cluster.

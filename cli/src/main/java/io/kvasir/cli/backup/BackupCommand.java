@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
             RestoreTableCommand.class,
             ScheduleCommand.class,
             SealCommand.class,
+            ConfirmCommand.class,
             VerifyArchiveCommand.class
         },
         mixinStandardHelpOptions = true,

@@ -282,11 +282,15 @@ final class RebuildRun {
             screen.warn("the archive holds no users; add them again");
             return;
         }
+        if (config.getUsers().hasWithholding()) {
+            screen.warn(ConfigCopies.WITHHELD_WARNING);
+        }
         var request =
                 PutUsersRequest.newBuilder()
                         .setVersion(version)
                         .setDocument(config.getUsers().getText())
-                        .setDiscardCopies(true);
+                        .setDiscardCopies(true)
+                        .setRestores(true);
         Rollout.print(screen, admin.putUsers(request.build()).getServersList());
         screen.out()
                 .println(

@@ -11,6 +11,7 @@ import io.kvasir.proto.v1.SealStatus;
 import io.kvasir.proto.v1.SealStatus.State;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +58,10 @@ public final class SealCommand implements Callable<Integer> {
                 throw new InvalidArgumentException(
                         "the archive is sealed, so its other unencrypted objects came after its key, and may be forged; if you put them there, add --again");
             }
-            status = await(screen, admin, archive, accepts ? admin.sealArchive(archive) : status);
+            if (accepts) {
+                var _ = admin.sealArchive(archive);
+            }
+            status = await(screen, admin, archive, Set.of(State.SEALING));
             screen.out()
                     .println(
                             switch (status.getState()) {
@@ -76,8 +80,8 @@ public final class SealCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// Waits while the archive is being sealed.
-    static SealStatus await(Screen screen, ClusterAdmin admin, String archive, SealStatus first)
+    /// Waits while the archive is in one of some states.
+    static SealStatus await(Screen screen, ClusterAdmin admin, String archive, Set<State> states)
             throws IOException, InterruptedException {
         return new JobWait<SealStatus>(
                         screen,
@@ -85,13 +89,13 @@ public final class SealCommand implements Callable<Integer> {
                         each ->
                                 new JobWait.Status(
                                         "the archive's seal",
-                                        each.getState() == State.SEALING,
+                                        states.contains(each.getState()),
                                         CopyProgress.newBuilder()
                                                 .setItems(each.getObjects())
                                                 .build(),
                                         each.getError()),
                         "kvasir backup seal")
-                .forAll(List.of(first), () -> false)
+                .forAll(List.of(SealStatus.getDefaultInstance()), () -> false)
                 .getFirst();
     }
 }

@@ -19,7 +19,7 @@ import io.kvasir.model.table.managed.Recovery;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
-import io.kvasir.proto.v1.SealStatus;
+import io.kvasir.proto.v1.SealStatus.State;
 import io.kvasir.runtime.config.ClusterSetting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -155,9 +156,13 @@ public final class SetupCommand implements Callable<Integer> {
             if (!after.getSetup().getSkipsSchedule()) {
                 schedule(client);
             }
-            // A repeat after an interruption finds its new key in the pending file.
             boolean isFirstKey = !before.hasSetup() && keyFile == null && !hadFile;
-            // Both features came with level 12.
+            // A key that was just created, at a location that was just typed, is the operator's.
+            boolean isOwn = location != null && (rotatesKey || (isFirstKey && !wasPending));
+            // Only routers of level 12 are sure to know the calls that follow.
+            if (isOwn && before.getAcceptsAuthorities()) {
+                confirm(client.admin(), setup);
+            }
             if (before.getAcceptsAuthorities() && !wasSealed && seal(client.admin(), isFirstKey)) {
                 new RecoveryFile(cluster, setup, true).write(file);
             }
@@ -165,17 +170,28 @@ public final class SetupCommand implements Callable<Integer> {
         return 0;
     }
 
+    private void confirm(ClusterAdmin admin, BackupSetup setup) {
+        try {
+            var _ =
+                    admin.confirmArchive(
+                            setup.getLocation(),
+                            ArchiveKeys.of(setup.getKeysList()).ids().getFirst());
+        } catch (KvasirException e) {
+            screen.warn("new secrets may be withheld; run `kvasir backup confirm`: " + e.reason());
+        }
+    }
+
     /// Returns whether the archive is sealed. All that it holds is older than a first key, but
     /// anybody may have written to one whose key was used before.
     private boolean seal(ClusterAdmin admin, boolean isFirstKey)
             throws IOException, InterruptedException {
         try {
-            SealStatus status = admin.describeSeal("");
-            if (isFirstKey && status.getState() == SealStatus.State.UNSEALED) {
-                status = admin.sealArchive("");
+            if (isFirstKey && admin.describeSeal("").getState() == State.UNSEALED) {
+                var _ = admin.sealArchive("");
             }
-            return SealCommand.await(screen, admin, "", status).getState()
-                    == SealStatus.State.SEALED;
+            // A router can take seconds to learn the level.
+            Set<State> running = Set.of(State.WAITING, State.SEALING);
+            return SealCommand.await(screen, admin, "", running).getState() == State.SEALED;
         } catch (KvasirException e) {
             screen.warn("the archive may not be sealed; see `kvasir backup seal`: " + e.reason());
             return false;

@@ -102,6 +102,9 @@ public final class RestoreConfigCommand implements Callable<Integer> {
                                             .map(User::name)
                                             .toList());
         }
+        if (archive != null && users.hasWithholding()) {
+            screen.warn(ConfigCopies.WITHHELD_WARNING);
+        }
         if (!settings.isEmpty()) {
             screen.out().println("settings, " + dated(found.getSettings()) + settings);
         }
@@ -137,7 +140,8 @@ public final class RestoreConfigCommand implements Callable<Integer> {
                         PutUsersRequest.newBuilder()
                                 .setVersion(present)
                                 .setDocument(users.getText())
-                                .setDiscardCopies(true);
+                                .setDiscardCopies(true)
+                                .setRestores(true);
                 Rollout.print(screen, client.admin().putUsers(request.build()).getServersList());
             }
         }

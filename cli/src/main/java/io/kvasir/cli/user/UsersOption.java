@@ -124,6 +124,10 @@ final class UsersOption {
             Screen screen, KvasirClient client, ConfigChange change, RemainingAccess remaining) {
         Rollout.print(screen, change.getServersList());
         remaining.references(change.getNamedUsersList()).forEach(screen::warn);
+        if (change.getWithholdsSecrets()) {
+            screen.warn(
+                    "an administrator can redirect backups, so an encrypted archive gets no new secrets until you run `kvasir backup confirm`");
+        }
         if (change.getRevokedTokens() > 0) {
             screen.err().println("revoked " + Plural.of(change.getRevokedTokens(), "join token"));
         }

@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.kvasir.access.user.AccessKey;
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveVerifier;
+import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.DirectoryObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
@@ -25,6 +29,7 @@ import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.Capacity;
 import io.kvasir.model.table.TableChange;
+import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.HealthReport;
@@ -54,6 +59,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -401,6 +407,60 @@ class ClusterConfigIT {
         assertThat(run("backup verify @/archive --key-file @/key")).contains("2 backups", "intact");
     }
 
+    @Test
+    void anArchiveIsSealedWithItsFirstKeyAndGetsNoNewSecretsUntilItIsConfirmed() throws Exception {
+        BackupStore plain =
+                new BackupStore(
+                        new DirectoryObjectStore(directory.resolve("archive")), ArchiveKeys.NONE);
+        try (KvasirClient client = client("a", OWNER)) {
+            client.createTable("Orders", KeySchema.of("id", KeyType.S));
+            setArchive(client, "archive");
+            backUp(client);
+            AccessKey leaked = key("user add ops --allow admin");
+            run("backup setup @/archive --name b --days 0 --no-schedule --recovery-file @/file");
+            RecoveryFile file = RecoveryFile.read(directory.resolve("file"));
+            assertThat(file.isSealed()).isTrue();
+            BackupStore keyed = plain.withKeys(ArchiveKeys.read(directory.resolve("file")));
+
+            Backup sealed = client.backups().list().getFirst();
+            Backup forged = sealed.toBuilder().setId("01700000000000-0123abcd").build();
+            new BackupCatalog(plain).commit(BackupManifest.newBuilder().setBackup(forged).build());
+            assertThat(ArchiveVerifier.verify(keyed, Optional.empty(), _ -> {}).problems())
+                    .singleElement()
+                    .asString()
+                    .contains(forged.getId(), "may be forged");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            client.backups().list().stream()
+                                    .filter(Backup::hasTable)
+                                    .map(Backup::getId)
+                                    .toList()
+                                    .equals(List.of(sealed.getId())));
+
+            Callable<String> archived =
+                    () ->
+                            ConfigCopies.newest(keyed, file.cluster().value())
+                                    .orElseThrow()
+                                    .getUsers()
+                                    .getText();
+            await().atMost(TIMEOUT).until(archived, users -> users.contains(leaked.secret()));
+            AccessKey fresh = key("user rotate ops --replace");
+            await().atMost(TIMEOUT).until(archived, users -> !users.contains(leaked.secret()));
+            assertThat(archived.call()).contains("ops").doesNotContain(fresh.secret());
+            await().atMost(TIMEOUT)
+                    .until(() -> client.admin().health().toString().contains("secrets-withheld"));
+
+            String location = file.access().getLocation();
+            String keyId = keyed.keyIds().getFirst();
+            assertThatThrownBy(() -> client.admin().confirmArchive(location, "0".repeat(16)))
+                    .hasMessageContaining("not what you have confirmed");
+            assertThatThrownBy(() -> client.admin().confirmArchive(location + "other", keyId))
+                    .hasMessageContaining("not what you have confirmed");
+            assertThat(run("backup confirm --recovery-file @/file")).contains("all secrets again");
+            await().atMost(TIMEOUT).until(archived, users -> users.contains(fresh.secret()));
+        }
+    }
+
     private static void backUp(KvasirClient client) {
         String id = client.backups().create("Orders").getFirst().getId();
         await().atMost(TIMEOUT)
@@ -539,6 +599,7 @@ class ClusterConfigIT {
         AccessKey lost = key("user add ann --allow admin");
         AccessKey ann = key("user rotate ann --replace");
         run("setting set archives=b=" + archive);
+        run("backup confirm file:@/archive --key-file @/key");
         awaitWrite(ann, "done");
 
         lose("cp");

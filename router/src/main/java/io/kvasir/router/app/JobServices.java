@@ -27,6 +27,7 @@ import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.BulkAccess;
 import io.kvasir.router.cache.RouterCache;
+import io.kvasir.router.config.ArchiveConfirmation;
 import io.kvasir.router.config.BackupSetupEditor;
 import io.kvasir.router.config.HeldArchive;
 import io.kvasir.router.config.PrivateFiles;
@@ -87,6 +88,7 @@ final class JobServices {
                     HeldBackupSetup.getDefaultInstance(),
                     PrivateFiles.NONE);
     private Optional<BackupSetupEditor> setupEditor = Optional.empty();
+    private volatile Optional<ArchiveConfirmation> confirmation = Optional.empty();
     private boolean runsArchiveJobs;
     private volatile Set<String> backupKinds = Set.of();
 
@@ -211,7 +213,21 @@ final class JobServices {
     }
 
     void archiveConfig(Supplier<ClusterConfig> source) {
-        backups.archiveConfig(source);
+        var confirmed = new ArchiveConfirmation(core.controlPlane(), source, this::recipient);
+        confirmation = Optional.of(confirmed);
+        backups.archiveConfig(confirmed::archivable);
+    }
+
+    private Optional<ArchiveConfirmation.Recipient> recipient() {
+        Sources from = sources;
+        Optional<String> location =
+                from.held().hasActive()
+                        ? Optional.of(from.held().getActive().getLocation())
+                        : from.setting().stream()
+                                .findFirst()
+                                .map(entry -> entry.split("=", 2)[1].strip());
+        return location.flatMap(place ->
+                backups.defaultKeyId().map(key -> new ArchiveConfirmation.Recipient(place, key)));
     }
 
     void start(Optional<AccessControl> access, MeterRegistry registry, Closing parts) {
@@ -246,7 +262,7 @@ final class JobServices {
     Stream<BindableService> grpc(CallDispatcher dispatcher, ApiOperations operations) {
         return Stream.of(
                 new BackupsService(backups, dispatcher),
-                new BackupAdminService(setupEditor, backups, dispatcher),
+                new BackupAdminService(setupEditor, confirmation, backups, dispatcher),
                 new BulkOperationsService(bulk, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),
                 regions.service(operations::handleForwarded));
@@ -265,6 +281,7 @@ final class JobServices {
                         backups.problems().stream(),
                         backups.scheduleProblems().stream(),
                         backups.optOutProblem().stream(),
+                        confirmation.flatMap(ArchiveConfirmation::problem).stream(),
                         FailingJobs.problem(
                                 runner.upcoming(), backups.isSetUp() ? backupKinds : Set.of())
                                 .stream())

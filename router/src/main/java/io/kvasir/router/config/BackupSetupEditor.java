@@ -240,7 +240,7 @@ public record BackupSetupEditor(
     }
 
     /// The directory, or the bucket with its prefix and store.
-    private static List<String> place(String location) {
+    static List<String> place(String location) {
         return Stream.of(location.strip().split("[?&]", -1))
                 .filter(part -> part.matches("(file:|s3:|endpoint=).*"))
                 .map(part -> part.replaceAll("/+", "/").replaceAll("/$", ""))

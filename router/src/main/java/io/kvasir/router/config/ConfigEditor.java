@@ -89,12 +89,22 @@ public record ConfigEditor(
         // be outdated. So only a complete document may discard the servers' copies.
         boolean discards =
                 request.getDiscardCopies() && !UsersDocument.hasPlaceholders(request.getDocument());
+        ConfigDocument.Builder edited = stored.toBuilder().setText(text);
+        boolean withholds =
+                !request.getRestores()
+                        && Withholdings.endsAdministrator(stored.getText(), text, account);
+        if (withholds) {
+            edited.setWithholding(Withholdings.begun(stored));
+        }
         ConfigChange change =
                 change(
-                        ChangeConfigRequest.newBuilder()
-                                .setUsers(stored.toBuilder().setText(text))
-                                .setDiscardCopies(discards),
-                        deadline);
+                                ChangeConfigRequest.newBuilder()
+                                        .setUsers(edited)
+                                        .setDiscardCopies(discards),
+                                deadline)
+                        .toBuilder()
+                        .setWithholdsSecrets(withholds)
+                        .build();
         Set<String> names = UsersDocument.addedOrRemoved(stored.getText(), text);
         return change.toBuilder().addAllNamedUsers(references.apply(names)).build();
     }

@@ -23,6 +23,7 @@ final class AuditedParameters {
                     "kvasir.v1.PutUsersRequest.document",
                     "kvasir.v1.ChangeSettingsRequest.set",
                     "kvasir.v1.CreateJoinTokenRequest.creator",
+                    "kvasir.v1.ConfirmArchiveRequest.location",
                     "kvasir.v1.ChangeBackupSetupRequest.setup");
 
     private AuditedParameters() {}

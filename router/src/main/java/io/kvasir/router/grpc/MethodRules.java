@@ -97,10 +97,11 @@ final class MethodRules {
         addArchiveTrust();
     }
 
-    /// These decide what a restore trusts, as the setup does, and so need its actions.
+    /// These decide how far an archive is trusted, as the setup does, and so need its actions.
     private void addArchiveTrust() {
         Permission change = Permission.kvasir("ChangeBackupSetup", Resource.ACCOUNT);
         once(BackupAdminGrpc.getSealArchiveMethod(), _ -> change);
+        once(BackupAdminGrpc.getConfirmArchiveMethod(), _ -> change);
         once(
                 BackupAdminGrpc.getDescribeSealMethod(),
                 _ -> Permission.kvasir("DescribeBackupSetup", Resource.ACCOUNT));

@@ -191,6 +191,7 @@ class SecuredRouterTest {
             DescribeBackupSetup | kvasir:DescribeBackupSetup | |
             ChangeBackupSetup | kvasir:ChangeBackupSetup | |
             SealArchive | kvasir:ChangeBackupSetup | |
+            ConfirmArchive | kvasir:ChangeBackupSetup | |
             DescribeSeal | kvasir:DescribeBackupSetup | |
             RaiseReplicationFactor | kvasir:RaiseReplicationFactor | |
             FinalizeUpgrade | kvasir:FinalizeUpgrade | |

@@ -11,6 +11,12 @@ import java.util.regex.Pattern;
 public final class ConfigCopies {
     public static final String ROOT = MapCopies.ROOT + "config/";
 
+    /// Stands in a copy for the session keys if all were withheld. It is too short to be one.
+    public static final String WITHHELD = "withheld";
+
+    public static final String WITHHELD_WARNING =
+            "the newest secrets were withheld from the archive; give the users that lack a key a new one with `kvasir user rotate`, and check the console's client secret";
+
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{16}");
 
     private ConfigCopies() {}
@@ -36,10 +42,27 @@ public final class ConfigCopies {
     }
 
     /// Returns the newest copy of the newest history that has one. Versions of different histories
-    /// cannot be compared.
+    /// cannot be compared. Roles need a session key, so a random one replaces [#WITHHELD].
     ///
     /// @throws CorruptArchiveException unless a holder of the first key wrote it
     public static Optional<ClusterConfig> newest(BackupStore archive, long cluster) {
+        return stored(archive, cluster).map(ConfigCopies::withSessionKey);
+    }
+
+    private static ClusterConfig withSessionKey(ClusterConfig copy) {
+        if (!copy.getUsers().hasWithholding()) {
+            return copy;
+        }
+        String key = HexFormat.of().formatHex(ArchiveKeys.generate().toByteArray());
+        String text = copy.getUsers().getText().replace(sessionKeys(WITHHELD), sessionKeys(key));
+        return copy.toBuilder().setUsers(copy.getUsers().toBuilder().setText(text)).build();
+    }
+
+    private static String sessionKeys(String key) {
+        return "\"sessionKeys\":[\"" + key + "\"]";
+    }
+
+    private static Optional<ClusterConfig> stored(BackupStore archive, long cluster) {
         return names(archive, cluster)
                 .newest(Long.MAX_VALUE, name -> archive.getCurrent(name, ClusterConfig.parser()));
     }
@@ -47,8 +70,11 @@ public final class ConfigCopies {
     /// Reads the newest copy with any key, because a lost cluster's is not rewritten after its
     /// successor's rotation.
     static void verify(BackupStore archive, long cluster) {
-        var _ = names(archive, cluster)
-                .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, ClusterConfig.parser()));
+        var _ =
+                names(archive, cluster)
+                        .newest(
+                                Long.MAX_VALUE,
+                                name -> archive.getAuthentic(name, ClusterConfig.parser()));
     }
 
     /// Replaces the users and the settings by those of the newest copy, if that can be read and has
@@ -58,7 +84,7 @@ public final class ConfigCopies {
         try {
             archived =
                     archive.isEncrypted()
-                            ? newest(archive, config.getCluster()).orElse(config)
+                            ? stored(archive, config.getCluster()).orElse(config)
                             : config;
         } catch (CorruptArchiveException | InvalidArgumentException _) {
             return config;

@@ -68,7 +68,10 @@ class SealTest {
     @Test
     void findsObjectsInSmallPagesThatAStaleWorkerHasOverlapped() {
         List<String> names =
-                IntStream.range(0, 1010).mapToObj(i -> "recovery/t-" + i % 7 + "/" + i).sorted().toList();
+                IntStream.range(0, 1010)
+                        .mapToObj(i -> "recovery/t-" + i % 7 + "/" + i)
+                        .sorted()
+                        .toList();
         names.forEach(name -> plain.put(name, StringValue.of(name)));
         plain.put("recovery/t-0/-gone", StringValue.of(""));
         var _ = Seal.extend(encrypted, "s", "");

@@ -182,6 +182,14 @@ public final class Backups implements AutoCloseable {
         return !open.archives().isEmpty();
     }
 
+    /// The id of the key that encrypts in the default archive, if there is one.
+    public Optional<String> defaultKeyId() {
+        return open.stores().values().stream()
+                .limit(1)
+                .flatMap(store -> store.keyIds().stream())
+                .findFirst();
+    }
+
     /// Keeps a copy of the cluster's users and settings in the default archive, if that is
     /// encrypted.
     public void archiveConfig(Supplier<ClusterConfig> source) {
@@ -294,7 +302,10 @@ public final class Backups implements AutoCloseable {
 
     /// Why tables are not being archived, and what has gone back, as of a few seconds ago.
     public List<HealthProblem> problems() {
-        return Stream.of(problems.get().stream(), copier.problem().stream(), open.sealProblem().stream())
+        return Stream.of(
+                        problems.get().stream(),
+                        copier.problem().stream(),
+                        open.sealProblem().stream())
                 .flatMap(each -> each)
                 .toList();
     }
