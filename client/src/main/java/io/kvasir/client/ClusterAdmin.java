@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.kvasir.client.transport.Retries.Kind;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.BackupAdminGrpc;
 import io.kvasir.proto.v1.BackupSetup;
@@ -56,6 +57,7 @@ import io.kvasir.proto.v1.SplitPartitionRequest;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.TransferLeaderRequest;
+import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.proto.v1.Zones;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +80,18 @@ public final class ClusterAdmin {
     /// Describes a table, with the region and account of its ARN.
     public TableResponse table(String name) {
         return calls.call(TablesGrpc.getDescribeTableMethod(), Requests.describeTable(name));
+    }
+
+    /// Gives a table the resource policy from its backup. Unlike an update, this accepts a Deny
+    /// that cannot apply, which the cluster's health then reports.
+    public void restoreResourcePolicy(String table, ResourcePolicy policy) {
+        var request = UpdateTableRequest.newBuilder().setTable(table);
+        request.getResourcePolicyChangeBuilder()
+                .setRestores(true)
+                .getPolicyBuilder()
+                .setDocument(policy.document())
+                .setRevision(policy.revision());
+        calls.call(TablesGrpc.getUpdateTableMethod(), request.build());
     }
 
     /// Returns the API that links clusters of `kvasir start` as regions.

@@ -400,7 +400,6 @@ public final class MachineSettings {
     private Settings server(String id, Map<String, Object> specific) {
         Map<String, String> values = new TreeMap<>(given);
         values.keySet().removeIf(RESERVED.asMatchPredicate());
-        values.putIfAbsent("strict-arns", "true");
         values.putIfAbsent("console-table-changes", "true");
         values.put("id", id);
         values.put("control-planes", ownAgent());

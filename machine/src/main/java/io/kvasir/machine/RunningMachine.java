@@ -270,6 +270,7 @@ public final class RunningMachine implements AutoCloseable {
         pages.watch(parts.add(new Readiness(id, started.core())));
         if (isSeeding && new Members(directory.members()).recoveries() == 0) {
             started.createFirstAdmin();
+            started.storeAccount();
         }
         directory.delete(MachineDirectory.SEED);
         parts.add(() -> directory.delete(MachineDirectory.ENDPOINT));

@@ -249,9 +249,16 @@ final class RebuildRun {
         if (stored.getIsCopy()) {
             settings.remove(ClusterSetting.BACKUP_SCHEDULE.key());
         }
+        admin.settings()
+                .getSettingsList()
+                .forEach(each -> settings.remove(each.getKey(), each.getValue()));
         settings.forEach((key, value) -> {
             try {
-                admin.changeSettings(ChangeSettingsRequest.newBuilder().putSet(key, value).build());
+                admin.changeSettings(
+                        ChangeSettingsRequest.newBuilder()
+                                .putSet(key, value)
+                                .setRestores(true)
+                                .build());
                 screen.out().println("restored the setting " + key);
             } catch (InvalidRequestException e) {
                 screen.warn(

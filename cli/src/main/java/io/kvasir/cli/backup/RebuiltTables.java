@@ -8,7 +8,6 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableDescription;
 import io.kvasir.model.cluster.ClusterId;
-import io.kvasir.model.table.ResourcePolicyChange;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.SystemTableNames;
@@ -29,8 +28,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -199,10 +196,7 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         }
         if (old.settings().resourcePolicy().isPresent()
                 && now.settings().resourcePolicy().isEmpty()) {
-            var policy =
-                    new ResourcePolicyChange(
-                            OptionalInt.empty(), old.settings().resourcePolicy(), Optional.empty());
-            client.updateTable(name, TableChange.builder().resourcePolicy(policy).build());
+            client.admin().restoreResourcePolicy(name, old.settings().resourcePolicy().get());
         }
         if (old.settings().deletionProtection() && !now.settings().deletionProtection()) {
             client.updateTable(name, TableChange.builder().deletionProtection(true).build());

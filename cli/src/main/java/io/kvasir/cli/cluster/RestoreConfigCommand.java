@@ -131,7 +131,8 @@ public final class RestoreConfigCommand implements Callable<Integer> {
                         "the cluster already has users; replace them with --replace");
             }
             if (!settings.isEmpty()) {
-                var request = ChangeSettingsRequest.newBuilder().putAllSet(settings);
+                var request =
+                        ChangeSettingsRequest.newBuilder().putAllSet(settings).setRestores(true);
                 Rollout.print(
                         screen, client.admin().changeSettings(request.build()).getServersList());
             }

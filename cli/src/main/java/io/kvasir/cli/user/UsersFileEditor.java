@@ -1,6 +1,7 @@
 package io.kvasir.cli.user;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvasir.access.policy.IneffectiveDeny;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
@@ -18,6 +19,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Atomic edits of a users file.
@@ -72,7 +74,10 @@ record UsersFileEditor(Path file) {
             throw new InvalidArgumentException(
                     "would exceed the limit of " + UsersFile.BYTES_MAX + " bytes");
         }
-        var _ = Users.parse(after);
+        // The routers' region and account are not known here, so health reports those mismatches.
+        IneffectiveDeny.requireNoneAdded(
+                Users.parseOrEmpty(before).ineffectiveDenies(List.of()),
+                Users.parse(after).ineffectiveDenies(List.of()));
         return after;
     }
 

@@ -1,6 +1,7 @@
 package io.kvasir.cli.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,6 +27,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.JoinTokenStatus;
 import io.kvasir.proto.v1.PutUsersRequest;
+import io.kvasir.proto.v1.SharedSetting;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
@@ -62,26 +64,18 @@ class MachineAccessIT {
     @TempDir static Path root;
     private static MachineDirectory directory;
     private static KvasirClient owner;
+    private static List<SharedSetting> founded;
 
     @BeforeAll
     static void start() throws Exception {
         directory = new MachineDirectory(Files.createDirectory(root.resolve("machine")));
         Map<String, String> flags = flags();
         flags.put("audit-file", root.resolve("audit").toString());
-        try (RunningMachine first = RunningMachine.start(directory, flags, Optional.empty())) {
-            first.awaitReady();
-            try (KvasirClient client =
-                    ClientSecurity.ofOwner(directory).applyTo(client()).build()) {
-                client.admin()
-                        .changeSettings(
-                                ChangeSettingsRequest.newBuilder()
-                                        .putSet("dynamodb-region", "eu-west-1")
-                                        .putSet("dynamodb-account", "111122223333")
-                                        .build());
-            }
-        }
-        RUNNING.add(RunningMachine.start(directory, Map.of(), Optional.empty())).awaitReady();
+        flags.put("dynamodb-region", "eu-west-1");
+        flags.put("dynamodb-account", "111122223333");
+        RUNNING.add(RunningMachine.start(directory, flags, Optional.empty())).awaitReady();
         owner = RUNNING.add(ClientSecurity.ofOwner(directory).applyTo(client()).build());
+        founded = owner.admin().settings().getSettingsList();
     }
 
     @AfterAll
@@ -182,6 +176,83 @@ class MachineAccessIT {
                 .containsExactly("d.test");
 
         assertThat(run(0, "machine names a.test b.test")).contains("dropped c.test;");
+    }
+
+    /// Joiners and rebuilt clusters apply the shared settings.
+    @Test
+    void theFounderStoresItsRegionAndAccount() {
+        assertThat(founded).map(SharedSetting::getValue).contains("eu-west-1", "111122223333");
+    }
+
+    @Test
+    void rejectsAUsersDenyForAnotherAccount() {
+        assertThatThrownBy(() -> edit(file -> deny(file, "clerk", "eu-west-1:444455556666")))
+                .hasMessageContainingAll("user clerk", "cannot apply", "account 111122223333");
+    }
+
+    @Test
+    void aRestoreKeepsADenyThatCannotApplyAndHealthNamesIt() {
+        var read = owner.admin().users();
+        ObjectNode file = UsersDocument.parse(read.getDocument());
+        deny(file, "restored", "eu-west-1:444455556666");
+        owner.admin()
+                .putUsers(
+                        PutUsersRequest.newBuilder()
+                                .setVersion(read.getVersion())
+                                .setDocument(file.toString())
+                                .setRestores(true)
+                                .build());
+        owner.createTable("Restored", KeySchema.of("id", KeyType.S));
+        String policy =
+                """
+                {"Statement": {"Effect": "Deny", "Action": "*", "Resource": "*", "Principal": {"AWS": "444455556666"}}}
+                """;
+        owner.admin().restoreResourcePolicy("Restored", new ResourcePolicy(policy, "1"));
+
+        edit(users -> users.withObject("/users/restored/tags").put("team", "red"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(owner.admin().health().toString())
+                                .contains("policy-ignored", "user restored", "table Restored")
+                                .doesNotContain("444455556666"));
+    }
+
+    /// A rebuilt cluster is in this state until its machines restart.
+    @Test
+    void aDenyForTheClustersRegionAppliesBeforeTheRouterRestarts() {
+        owner.createTable("Pay", KeySchema.of("id", KeyType.S));
+        AccessKey key = AccessKey.generate();
+        addAdministrator("teller", key);
+        rename("ap-south-1");
+        try (KvasirClient teller =
+                client().tls(directory.authorities()).credentials(key.id(), key.secret()).build()) {
+            edit(file -> deny(file, "teller", "ap-south-1:111122223333"));
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> teller.describeTable("Pay"))
+                                    .hasMessageContaining("explicit deny"));
+            assertThatThrownBy(() -> rename("eu-west-1"))
+                    .hasMessageContainingAll("user teller", "would stop applying");
+        } finally {
+            edit(file -> file.withObjectProperty("users").remove("teller"));
+            rename("eu-west-1");
+        }
+    }
+
+    private static void rename(String region) {
+        owner.admin()
+                .changeSettings(
+                        ChangeSettingsRequest.newBuilder()
+                                .putSet("dynamodb-region", region)
+                                .build());
+    }
+
+    /// @param account the region and account in the ARN of the table `Pay`
+    private static void deny(ObjectNode file, String user, String account) {
+        ObjectNode statement = file.withObject("/users/" + user + "/policies/no-pay/Statement");
+        statement.put("Effect", "Deny").put("Action", "dynamodb:*");
+        statement.put("Resource", "arn:aws:dynamodb:" + account + ":table/Pay");
     }
 
     private static void addAdministrator(String name, AccessKey key) {

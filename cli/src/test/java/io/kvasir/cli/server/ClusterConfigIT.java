@@ -534,7 +534,7 @@ class ClusterConfigIT {
         assertThat(run(2, "setting set archives=b=file:@/archive?key-file=@/none"))
                 .contains("key file");
         run(
-                "setting set archives=b=file:@/archive audit=writes strict-arns=true leader-leases=true");
+                "setting set archives=b=file:@/archive audit=writes strict-arns=false leader-leases=true");
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(run("cluster health"))

@@ -236,7 +236,7 @@ class TlsClusterIT {
                         "router",
                         "control-planes=" + control.grpcAddress(),
                         "users=" + users,
-                        "strict-arns=true");
+                        "strict-arns=false");
         Instant now = Instant.now();
         authority.issue(
                 "odd",

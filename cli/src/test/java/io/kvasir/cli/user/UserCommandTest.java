@@ -301,6 +301,11 @@ class UserCommandTest {
                   "Condition": {"StringEquals": {"aws:SourceVpc": "vpc-1"}}}}
                 """);
 
+        assertThat(run(2, "add ann --policy @/vpc.json")).contains("cannot apply", "aws:SourceVpc");
+        Files.writeString(
+                directory.resolve("vpc.json"),
+                Files.readString(directory.resolve("vpc.json")).replace("Equals", "NotEquals"));
+
         assertThat(run(0, "add ann --policy @/vpc.json --tag team=red")).contains("aws:SourceVpc");
         assertThat(run(0, "list")).contains("aws:SourceVpc");
         assertThat(run(0, "update ann --allow read-only --tag site=a"))

@@ -16,6 +16,7 @@ import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.machine.Signer;
 import io.kvasir.control.reconcile.LiveCluster;
 import io.kvasir.control.reconcile.Reconciler;
+import io.kvasir.control.service.AccountRecorder;
 import io.kvasir.control.service.ConfigService;
 import io.kvasir.control.service.LeaderGate;
 import io.kvasir.control.service.MachinesService;
@@ -294,7 +295,7 @@ public final class ControlPlane implements AutoCloseable {
         Console console = console(parts, reconciler, process.deployment(), closing);
         PeersService peersService = peersService(parts, console);
         VoterChanges membership = voterChanges(parts, peersService, signer.isPresent());
-        List<BindableService> services = services(parts, core, peersService, membership);
+        List<BindableService> services = services(parts, core, peersService, membership, closing);
         services.addAll(machines(parts, core, membership, signer, closing));
         RpcServer rpc =
                 closing.add(
@@ -425,7 +426,14 @@ public final class ControlPlane implements AutoCloseable {
                 config.hasUsers()
                         ? new ConsoleLogin(
                                 console::get,
-                                parts.routers()::accounts,
+                                () ->
+                                        parts.routers()
+                                                .accounts(
+                                                        parts.stateMachine()
+                                                                .state()
+                                                                .config()
+                                                                .settings()
+                                                                .getValuesMap()),
                                 users(parts, closing),
                                 parts.audit().orElseThrow(),
                                 Clock.systemUTC())
@@ -474,7 +482,11 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     private static List<BindableService> services(
-            Parts parts, ControlCore core, PeersService peersService, VoterChanges membership) {
+            Parts parts,
+            ControlCore core,
+            PeersService peersService,
+            VoterChanges membership,
+            Closing closing) {
         List<BindableService> services =
                 new ArrayList<>(
                         core.services(
@@ -490,12 +502,23 @@ public final class ControlPlane implements AutoCloseable {
                         () -> parts.routers().below(Level.OF_BUILD),
                         membership,
                         core.reconciler::limits));
+        AccountRecorder accounts =
+                new AccountRecorder(
+                        parts.stateMachine()::state,
+                        parts.gate(),
+                        core.commands,
+                        parts.servers(),
+                        parts.config().zones().isStretched());
+        if (parts.held().isPresent()) {
+            closing.add(accounts).start();
+        }
         services.add(
                 new ConfigService(
                         parts.stateMachine()::state,
                         parts.gate(),
                         core.commands,
                         parts.servers(),
+                        accounts,
                         parts.held()));
         services.addAll(
                 List.of(parts.servers().own(), parts.routers(), peersService, parts.disk()));

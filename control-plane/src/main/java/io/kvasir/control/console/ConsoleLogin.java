@@ -138,7 +138,12 @@ public final class ConsoleLogin implements Page.Source {
                         request.peer().getHostAddress(),
                         "console",
                         "sts:AssumeRoleWithWebIdentity",
-                        login.session().identity().principalArn(Account.DEFAULT),
+                        login.session()
+                                .identity()
+                                .principalArn(
+                                        accounts.get().stream()
+                                                .findFirst()
+                                                .orElse(Account.DEFAULT)),
                         "done",
                         List.of()));
         return signOn.enter(login.session());

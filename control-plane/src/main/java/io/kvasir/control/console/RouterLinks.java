@@ -33,6 +33,7 @@ import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ServerInfo;
+import io.kvasir.runtime.config.ClusterSetting;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,6 +61,8 @@ public final class RouterLinks
     private static final long FORGOTTEN_NANOS = Duration.ofMinutes(5).toNanos();
     private static final long CALL_SECONDS_MAX = 30;
     private static final int CALLS_MAX = 32;
+    private static final String REGION = ClusterSetting.DYNAMODB_REGION.key();
+    private static final String ACCOUNT = ClusterSetting.DYNAMODB_ACCOUNT.key();
     private static final Context.Key<String> HOST =
             Context.keyWithDefault("router-host", "0.0.0.0");
     private static final Pattern WILDCARD = Pattern.compile("^(0\\.0\\.0\\.0|\\[::]|::)(?=:\\d+$)");
@@ -71,7 +74,7 @@ public final class RouterLinks
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final Supplier<Level> clusterLevel;
     private volatile boolean isClosed;
-    private volatile List<Account> accounts = List.of();
+    private volatile List<Map<String, String>> lastSettings = List.of();
 
     public RouterLinks(Supplier<Level> clusterLevel) {
         this.clusterLevel = clusterLevel;
@@ -130,23 +133,24 @@ public final class RouterLinks
                 .toList();
     }
 
-    /// The regions and accounts in the ARNs of the routers that have reported last; empty before
-    /// the first report.
-    public List<Account> accounts() {
-        List<Account> reported =
-                reporting()
-                        .map(link -> link.report.getSelfCheck().getSettingsMap())
-                        .filter(settings -> settings.containsKey("dynamodb-region"))
-                        .map(settings ->
-                                new Account(
-                                        settings.getOrDefault("dynamodb-region", ""),
-                                        settings.getOrDefault("dynamodb-account", "")))
-                        .distinct()
-                        .toList();
+    /// The regions and accounts in the cluster's ARNs: those that it holds, and those of the
+    /// routers that have reported last. Empty if it holds none, and no router has reported yet.
+    ///
+    /// @param shared the cluster's settings, which a router omits from its report once it uses them
+    public List<Account> accounts(Map<String, String> shared) {
+        List<Map<String, String>> reported =
+                reporting().map(link -> link.report.getSelfCheck().getSettingsMap()).toList();
         if (!reported.isEmpty()) {
-            accounts = reported;
+            lastSettings = reported;
         }
-        return accounts;
+        return Stream.concat(Stream.of(shared), lastSettings.stream())
+                .map(own ->
+                        new Account(
+                                own.getOrDefault(REGION, shared.getOrDefault(REGION, "")),
+                                own.getOrDefault(ACCOUNT, shared.getOrDefault(ACCOUNT, ""))))
+                .filter(account -> !account.region().isEmpty() && !account.id().isEmpty())
+                .distinct()
+                .toList();
     }
 
     /// Adds the routers that this control plane has seen to its self-check.

@@ -22,12 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A user of the console, with everything but the time that the user's policies can test.
 ///
 /// ARNs contain the routers' settings `dynamodb-region` and `dynamodb-account`, which a control
-/// plane learns from their reports. Until the first report, it cannot tell whether a Deny matches a
-/// table, and assumes that it does.
+/// plane holds or learns from their reports. Until it knows them, it cannot tell whether a Deny
+/// matches a table, and assumes that it does.
 ///
 /// @param peer the browser's address
 /// @param accounts those of the routers, which differ in a stretched cluster; empty if unknown
@@ -54,12 +55,17 @@ public record Viewer(Identity identity, String peer, boolean isSecure, List<Acco
                 user.identity(), request.peer().getHostAddress(), request.secure(), accounts);
     }
 
-    /// The decision about `ViewConsole` on `*`.
+    /// The decision about `ViewConsole` on `*`. As for a table, a Deny in any region wins.
     Decision onCluster(Instant now) {
-        return Decision.of(
-                identity,
-                request(Account.DEFAULT, Actions.VIEW_CONSOLE, "*", now).build(),
-                Optional.empty());
+        if (accounts.isEmpty()) {
+            return new Viewer(identity, peer, isSecure, List.of(Account.DEFAULT)).onCluster(now);
+        }
+        List<Decision> all = decide(Actions.VIEW_CONSOLE, _ -> "*", Optional.empty(), now, _ -> {});
+        return Stream.concat(
+                        all.stream().filter(Decision::isExplicitlyDenied),
+                        all.stream().filter(Decision::isAllowed))
+                .findFirst()
+                .orElse(all.getFirst());
     }
 
     /// A user who may view only tables that do not exist yet can log in to create them.
@@ -160,6 +166,7 @@ public record Viewer(Identity identity, String peer, boolean isSecure, List<Acco
     private AccessRequest.Builder request(Account account, String action, String arn, Instant now) {
         return AccessRequest.builder(account, action, arn, now)
                 .with(ConditionKey.SOURCE_IP, peer)
+                .with(ConditionKey.USER_AGENT, AccessRequest.CONSOLE_AGENT)
                 .with(ConditionKey.SECURE_TRANSPORT, Boolean.toString(isSecure));
     }
 

@@ -54,6 +54,7 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
     private final LeaderGate gate;
     private final CommandLog commands;
     private final Servers servers;
+    private final AccountRecorder accounts;
     private final Optional<? extends Holder> holder;
 
     /// The parts of a control plane with the setting `cluster-config`.
@@ -74,11 +75,13 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
             LeaderGate gate,
             CommandLog commands,
             Servers servers,
+            AccountRecorder accounts,
             Optional<? extends Holder> holder) {
         this.state = state;
         this.gate = gate;
         this.commands = commands;
         this.servers = servers;
+        this.accounts = accounts;
         this.holder = holder;
     }
 
@@ -140,7 +143,17 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
 
     @Override
     public void changeConfig(ChangeConfigRequest request, StreamObserver<ConfigChange> reply) {
-        asLeader(reply, () -> change(request));
+        asLeader(
+                reply,
+                () -> {
+                    ConfigChange change = change(request);
+                    // The routers have just confirmed the first users, so their reports are at
+                    // hand.
+                    if (request.hasUsers() && request.getUsers().getVersion() == 0) {
+                        accounts.store();
+                    }
+                    return change;
+                });
     }
 
     private ConfigChange change(ChangeConfigRequest request) throws InterruptedException {

@@ -10,6 +10,7 @@ import io.kvasir.control.state.ClusterState;
 import io.kvasir.control.state.EntryStamp;
 import io.kvasir.control.state.StateRecord;
 import io.kvasir.control.state.TableEntry;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.Table;
 import java.io.IOException;
@@ -38,6 +39,8 @@ class ViewerTest {
                     ann | ALL {Effect:'Deny',Action:'dynamodb:*',Resource:'@Pay'}                      | all
                     ann | ALL {Effect:'Deny',Action:'*',Resource:'*',Condition:{Bool:{'aws:SecureTransport':'false'}}} | all
                     ann | ALL {Effect:'Deny',Action:'*',Resource:'@Pay'}                               | [Music, kvasir.jobs]
+                    ann | ALL {Effect:'Deny',Action:'*',Resource:'*',Condition:{StringNotEquals:{'aws:RequestedRegion':'eu-west-1'}}} | all
+                    ann | ALL {Effect:'Deny',Action:'*',Resource:'*',Condition:{StringEquals:{'aws:PrincipalAccount':'111122223333'}}} | no login
                     ann | ALL {Effect:'Deny',Action:'*',Resource:'@kvasir.*'}                          | [Music, Pay]
                     ann | ALL {Effect:'Deny',Action:'*',Resource:'@Deleted'}                           | [Music, Pay, kvasir.jobs]
                     ann | ALL {Effect:'Deny',Action:'*',Resource:'*',Condition:{Null:{'aws:ResourceTag/secret':'false'}}} | [Music, kvasir.jobs]
@@ -55,6 +58,21 @@ class ViewerTest {
     void evaluatesViewConsoleForEachTable(String user, String statements, String shown)
             throws IOException {
         assertThat(shown(viewer(user, statements, ACCOUNTS))).isEqualTo(shown);
+    }
+
+    @Test
+    void takesTheAccountThatTheClusterHolds() {
+        try (RouterLinks routers = new RouterLinks(() -> Level.OF_BUILD)) {
+            assertThat(routers.accounts(Map.of())).isEmpty();
+            assertThat(
+                            routers.accounts(
+                                    Map.of(
+                                            "dynamodb-region",
+                                            "eu-west-1",
+                                            "dynamodb-account",
+                                            "111122223333")))
+                    .isEqualTo(ACCOUNTS);
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -103,7 +104,11 @@ public final class RunningCluster implements AutoCloseable {
 
     private static AutoCloseable start(
             ServerProcess server, Server<?> node, Map<String, String> flags) throws IOException {
-        Settings settings = server.settingsFile().load(flags);
+        Map<String, String> all = new HashMap<>(flags);
+        if (server.role() == Role.ROUTER) {
+            all.put("trial", "true");
+        }
+        Settings settings = server.settingsFile().load(all);
         return switch (server.role()) {
             case CONTROL_PLANE -> Server.CONTROL_PLANE.startWith(settings);
             case NODE -> node.startWith(settings);

@@ -208,6 +208,10 @@ public final class ServerProcess {
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.startsWith("KVASIR_") && !name.startsWith("KVASIR_LOG_"));
+        if (role == Role.ROUTER) {
+            // Not in the settings file, where an earlier release would reject it.
+            builder.environment().put("KVASIR_TRIAL", "true");
+        }
         builder.environment().putAll(launch.environment());
         if (isMachine()) {
             builder.environment().put("KVASIR_DATA", data().toString());

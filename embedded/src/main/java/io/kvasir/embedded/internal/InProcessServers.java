@@ -111,6 +111,7 @@ public final class InProcessServers implements Servers {
     private static RouterConfig router(
             Map<String, String> given, ControlPlane control, Path archive) {
         Map<String, String> values = new HashMap<>(given);
+        values.put("trial", "true");
         values.putIfAbsent("archives", "local=" + ArchiveLocation.of(archive));
         values.put("control-planes", control.grpcAddress());
         return RouterConfig.from(settings(values));

@@ -5,6 +5,7 @@ import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Session;
 import io.kvasir.access.role.SessionCredentials;
@@ -64,6 +65,8 @@ public final class AccessControl {
     private final Map<String, Policy> policies = new ConcurrentHashMap<>();
     private final AtomicLong policyChars = new AtomicLong();
     private volatile Function<String, Optional<User>> regions = _ -> Optional.empty();
+    private volatile OtherRegions otherRegions = OtherRegions.NONE;
+    private volatile Account clusterAccount;
 
     /// @param principals empty to allow every request and only audit it
     /// @param timeout the time limit for looking up a table that is not in the map
@@ -79,6 +82,7 @@ public final class AccessControl {
         this.backups = backups;
         this.principals = principals;
         this.account = account;
+        this.clusterAccount = account;
         this.tables = tables;
         this.audit = audit;
         this.clock = clock;
@@ -92,6 +96,41 @@ public final class AccessControl {
     /// @param linked returns the linked region whose credentials an authorization header has
     void admitRegions(Function<String, Optional<User>> linked) {
         regions = linked;
+    }
+
+    public void setOtherRegions(OtherRegions others) {
+        otherRegions = others;
+    }
+
+    OtherRegions otherRegions() {
+        return otherRegions;
+    }
+
+    /// Sets the region and account that the cluster holds, which this router presents only after
+    /// its next restart.
+    public void setClusterAccount(Account held) {
+        clusterAccount = held;
+    }
+
+    Account clusterAccount() {
+        return clusterAccount;
+    }
+
+    /// Decides a request in the account that it is addressed to. Until this router has restarted
+    /// with the cluster's region and account, as after a rebuild, a Deny for those applies too.
+    Decision decide(Account addressed, Function<Account, Decision> inAccount) {
+        Account held = clusterAccount;
+        if (!held.equals(account)) {
+            Decision renamed =
+                    inAccount.apply(
+                            addressed.equals(account)
+                                    ? held
+                                    : new Account(addressed.region(), held.id()));
+            if (renamed.isExplicitlyDenied()) {
+                return renamed;
+            }
+        }
+        return inAccount.apply(addressed);
     }
 
     public Optional<Principals> principals() {
@@ -170,7 +209,10 @@ public final class AccessControl {
 
     static Origin origin(BulkOwner owner, String operation) {
         return new Origin(
-                owner.getApi(), operation, new RemoteEnd(owner.getAddress(), owner.getSecure()));
+                owner.getApi(),
+                operation,
+                new RemoteEnd(owner.getAddress(), owner.getSecure()),
+                owner.getUserAgent());
     }
 
     RequestGuard resume(BulkOwner owner, Origin origin) {

@@ -103,14 +103,14 @@ public final class CopyAccess {
         Source source = pointInTime(action, from);
         requireReadable(action, source.table, source);
         String directory = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
-        guard.require(Permission.s3("PutObject", Resource.objects(archive, directory)));
+        guard.require(Permission.s3Prefix("PutObject", archive, directory));
     }
 
     /// The prefix needs its own permission, because it may hold the export of any table.
     public void requireImport(String archive, String prefix, Resource target) {
         guard.requireOnNewTable(Permission.dynamoDb("ImportTable", target));
         requireWritable(target);
-        guard.require(Permission.s3("GetObject", Resource.objects(archive, prefix)));
+        guard.require(Permission.s3Prefix("GetObject", archive, prefix));
     }
 
     /// A new replica receives all items, in a region with policies of its own.

@@ -55,6 +55,11 @@ public record Permission(
         return of("s3:" + action, resource);
     }
 
+    /// For a job that does not check the objects under its prefix one by one.
+    static Permission s3Prefix(String action, String archive, String prefix) {
+        return s3(action, Resource.objects(archive, prefix)).and(AccessRequest.Builder::prefix);
+    }
+
     /// Some actions reach every item, whatever the request says.
     static Permission of(String action, Resource resource) {
         Permission plain = new Permission(action, resource, List.of(), false, _ -> {});
@@ -104,16 +109,19 @@ public record Permission(
                 .with(ConditionKey.LEADING_KEYS, keys);
     }
 
+    Permission withUnknown(ConditionKey... keys) {
+        return and(request -> request.unknown(keys));
+    }
+
     /// Assumes that the request's items and expressions satisfy all conditions.
     Permission optimistic() {
-        return and(request ->
-                request.unknown(
-                        ConditionKey.LEADING_KEYS,
-                        ConditionKey.ATTRIBUTES,
-                        ConditionKey.SELECT,
-                        ConditionKey.RETURN_VALUES,
-                        ConditionKey.ENCLOSING_OPERATION,
-                        ConditionKey.FULL_TABLE_SCAN));
+        return withUnknown(
+                ConditionKey.LEADING_KEYS,
+                ConditionKey.ATTRIBUTES,
+                ConditionKey.SELECT,
+                ConditionKey.RETURN_VALUES,
+                ConditionKey.ENCLOSING_OPERATION,
+                ConditionKey.FULL_TABLE_SCAN);
     }
 
     private Permission and(Consumer<AccessRequest.Builder> more) {

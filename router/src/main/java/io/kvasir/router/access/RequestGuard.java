@@ -145,6 +145,7 @@ public final class RequestGuard implements Guard {
                 .setAddress(origin.peer().address())
                 .setSecure(origin.peer().isSecure())
                 .setReturnedCapacity(returnedCapacity)
+                .setUserAgent(origin.userAgent())
                 .build();
     }
 
@@ -172,6 +173,15 @@ public final class RequestGuard implements Guard {
     /// The checks for requests that copy whole tables.
     public CopyAccess copies() {
         return new CopyAccess(this, control);
+    }
+
+    /// The checks for requests that change a replica in one region from another.
+    public ReplicaAccess replicas() {
+        return new ReplicaAccess(this, control);
+    }
+
+    AccessControl control() {
+        return control;
     }
 
     /// Requires a permission that does not depend on items. Blocks if its table is not in the map.
@@ -401,6 +411,12 @@ public final class RequestGuard implements Guard {
         }
     }
 
+    /// Like [#requireNotDenied], for the table's ARN in a given region.
+    void requireNotDeniedIn(String region, Permission permission, Optional<Table> replica) {
+        new RequestGuard(this, new Account(region, account.id()), remote, trail)
+                .requireNotDenied(permission, replica);
+    }
+
     void grantUnlessDenied(Permission permission, Optional<Table> table) {
         requireNotDenied(permission, table);
         trail.granted(permission, account);
@@ -426,13 +442,26 @@ public final class RequestGuard implements Guard {
 
     Optional<String> denial(Permission permission, Optional<Table> table) {
         for (Resource.Resolved resource : permission.resource().resolve(table)) {
-            Optional<String> denial =
-                    denial(permission, resource, resource.policy().map(control::parsed));
+            Optional<Policy> policy =
+                    resource.policy()
+                            .filter(_ -> !isReplication(permission, resource))
+                            .map(control::parsed);
+            Optional<String> denial = denial(permission, resource, policy);
             if (denial.isPresent()) {
                 return denial;
             }
         }
         return user.isEmpty() ? Optional.empty() : impliedDenial(permission);
+    }
+
+    /// Whether another region pulls a table's writes. The table's policy has no say in that,
+    /// because the regions would diverge. A region's user may replicate the table but not scan it.
+    /// The policy still binds users with wider rights.
+    private boolean isReplication(Permission permission, Resource.Resolved table) {
+        Permission scan = Permission.dynamoDb("Scan", table.resource());
+        return permission.action().equals("kvasir:Replicate")
+                && denial(permission, table, Optional.empty()).isEmpty()
+                && denial(scan, table, Optional.empty()).isPresent();
     }
 
     private Optional<String> impliedDenial(Permission permission) {
@@ -470,20 +499,21 @@ public final class RequestGuard implements Guard {
     /// Empty if the router has no users.
     private Optional<Decision> decide(
             Permission permission, Resource.Resolved resource, Optional<Policy> policy) {
-        if (user.isEmpty()) {
-            return Optional.empty();
-        }
-        String arn = resource.resource().arn(account);
+        return user.map(caller ->
+                control.decide(
+                        account, in -> caller.decide(request(in, permission, resource), policy)));
+    }
+
+    private AccessRequest request(Account in, Permission permission, Resource.Resolved resource) {
+        String arn = resource.resource().arn(in);
         AccessRequest.Builder request =
-                AccessRequest.builder(account, permission.action(), arn, control.clock.instant())
+                origin.describe(
+                                AccessRequest.builder(
+                                        in, permission.action(), arn, control.clock.instant()))
                         .resourceTags(resource.tags())
-                        .with(ConditionKey.SOURCE_IP, origin.peer().address())
-                        .with(
-                                ConditionKey.SECURE_TRANSPORT,
-                                Boolean.toString(origin.peer().isSecure()))
                         .with(ConditionKey.RETURN_CONSUMED_CAPACITY, returnedCapacity);
         permission.conditionKeys().accept(request);
-        return Optional.of(user.get().decide(request.build(), policy));
+        return request.build();
     }
 
     private RequestFailedException denied(Permission permission, String message) {

@@ -3,9 +3,12 @@ package io.kvasir.router.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Actions;
+import io.kvasir.access.policy.Policy;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.Table;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -37,6 +40,26 @@ public final class ResourcePolicyCheck {
             throw new InvalidArgumentException(
                     "Invalid policy document: The following action names are invalid: "
                             + String.join(", ", invalid));
+        }
+    }
+
+    /// Rejects a policy that would be stored and then ignored, in whole or in one Deny.
+    ///
+    /// @param review empty if the router has no users
+    /// @param isTrial whether the router stores policies although it has no users
+    /// @param table the resource's, unless it is new
+    /// @throws InvalidArgumentException with the remedy
+    public static void requireEnforced(
+            Optional<DenyReview> review,
+            boolean isTrial,
+            Resource resource,
+            Optional<Table> table,
+            String document) {
+        if (review.isPresent()) {
+            review.get().checkResource(resource, table, Policy.parseResource(document));
+        } else if (!isTrial) {
+            throw new InvalidArgumentException(
+                    "this router has no users, so it would ignore a resource policy; set users or cluster-config on all routers");
         }
     }
 

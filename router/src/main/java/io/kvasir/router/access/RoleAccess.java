@@ -6,7 +6,6 @@ import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Actions;
-import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.role.Session;
@@ -119,18 +118,22 @@ public final class RoleAccess {
     public Session assumeWithKey(
             Origin origin, Sessions.Request request, Identity caller, String accessKeyId) {
         Instant now = control().clock.instant();
-        AccessRequest assume =
-                AccessRequest.builder(
+        Decision decision =
+                control()
+                        .decide(
                                 account(),
-                                Actions.ASSUME_ROLE,
-                                account().roleArn(request.role()),
-                                now)
-                        .with(ConditionKey.SOURCE_IP, origin.peer().address())
-                        .with(
-                                ConditionKey.SECURE_TRANSPORT,
-                                Boolean.toString(origin.peer().isSecure()))
-                        .build();
-        Decision decision = Decision.of(caller, assume, Optional.empty());
+                                in -> {
+                                    var assume =
+                                            AccessRequest.builder(
+                                                    in,
+                                                    Actions.ASSUME_ROLE,
+                                                    in.roleArn(request.role()),
+                                                    now);
+                                    return Decision.of(
+                                            caller,
+                                            origin.describe(assume).build(),
+                                            Optional.empty());
+                                });
         Session session =
                 audited(
                         origin,

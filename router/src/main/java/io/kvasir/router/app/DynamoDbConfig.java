@@ -26,10 +26,11 @@ public record DynamoDbConfig(
                     TableArn.DEFAULT.account(),
                     Optional.empty(),
                     Emulation.NONE,
-                    false);
+                    true);
 
     static DynamoDbConfig from(Settings settings) {
         String credentials = settings.text("dynamodb-credentials", "");
+        boolean isTrial = settings.flag("trial", false);
         return new DynamoDbConfig(
                 ClusterSetting.DYNAMODB_REGION.text(settings, DEFAULT.region()),
                 ClusterSetting.DYNAMODB_ACCOUNT.text(settings, DEFAULT.account()),
@@ -37,8 +38,9 @@ public record DynamoDbConfig(
                 new Emulation(
                         settings.flag("dynamodb-isolate", false),
                         settings.flag("dynamodb-lenient", false),
-                        settings.flag("dynamodb-exact-counts", false)),
-                ClusterSetting.STRICT_ARNS.flag(settings, DEFAULT.strictArns()));
+                        settings.flag("dynamodb-exact-counts", false),
+                        isTrial),
+                ClusterSetting.STRICT_ARNS.flag(settings, !isTrial));
     }
 
     TableArn arn() {

@@ -9,10 +9,16 @@ import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.cache.ChangeLists;
+import io.kvasir.model.cluster.Node;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.partiql.StatementService;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.tls.Role;
+import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.DenyReview;
+import io.kvasir.router.access.IgnoredPolicies;
+import io.kvasir.router.access.OtherRegions;
 import io.kvasir.router.access.Principals;
 import io.kvasir.router.access.RegionAccess;
 import io.kvasir.router.access.RoleAccess;
@@ -52,6 +58,7 @@ import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.router.region.LinkStore;
+import io.kvasir.router.region.MultiRegion;
 import io.kvasir.router.region.RegionLinker;
 import io.kvasir.router.region.RegionName;
 import io.kvasir.router.sts.StsEndpoint;
@@ -85,6 +92,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,6 +166,10 @@ public final class Router implements AutoCloseable {
             Optional<RouterClusterConfig> held) {
         Optional<ConfigEditor> editor() {
             return held.map(cluster -> cluster.editor(core, unrestrictedKeys(config).keySet()));
+        }
+
+        Optional<DenyReview> review() {
+            return access.flatMap(DenyReview::of);
         }
 
         DataPlane served(DataPlane cached) {
@@ -264,10 +276,21 @@ public final class Router implements AutoCloseable {
         addChecks(shared, own);
         console.start(
                 core.controlPlane()::voters,
-                new RouterReports(registry, own, jobs::running, jobs::problems, slow));
+                new RouterReports(registry, own, jobs::running, problems(shared), slow));
         var _ = core.cache().watch(map -> grpc.setServing(map.isComplete()));
         grpc.setServing(core.map().isComplete());
         return new Router(shared, grpc, http, dynamodb, parts).logAddresses();
+    }
+
+    private static Supplier<List<HealthProblem>> problems(Shared shared) {
+        IgnoredPolicies policies =
+                new IgnoredPolicies(
+                        shared.review(),
+                        shared.config.dynamodb().emulation().storesPolicies(),
+                        shared.core.tables());
+        return () ->
+                Stream.concat(shared.jobs.problems().stream(), policies.problem().stream())
+                        .toList();
     }
 
     private static void addChecks(Shared shared, InspectionService own) {
@@ -343,7 +366,9 @@ public final class Router implements AutoCloseable {
                                 shared.jobs.features().regions().tables(),
                                 dispatcher,
                                 tableWarnings(shared, core),
-                                config.dynamodb().arn()),
+                                config.dynamodb().arn(),
+                                shared.review(),
+                                config.dynamodb().emulation().storesPolicies()),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
                         maintenance,
@@ -432,7 +457,7 @@ public final class Router implements AutoCloseable {
         Account account = new Account(config.dynamodb().region(), config.dynamodb().account());
         AuditLog audit =
                 parts.add(AuditLog.open(security.audit(), security.auditFile(), clock, registry));
-        return Optional.of(
+        AccessControl control =
                 new AccessControl(
                         principals,
                         account,
@@ -440,7 +465,26 @@ public final class Router implements AutoCloseable {
                         audit,
                         clock,
                         config.requestTimeout(),
-                        jobs.features().backups()));
+                        jobs.features().backups());
+        MultiRegion regions = jobs.features().regions();
+        control.setOtherRegions(
+                new OtherRegions(
+                        () -> stretchedRegions(config, core),
+                        regions.linked(),
+                        (table, region) -> ApiOperations.replica(regions, table, region)));
+        return Optional.of(control);
+    }
+
+    /// In a stretched cluster, the zone of each router and node is its region.
+    private static List<String> stretchedRegions(RouterConfig config, RoutingCore core) {
+        return config.zone().equals(config.dynamodb().region())
+                ? core.map().nodes().stream()
+                        .map(Node::zone)
+                        .filter(zone -> !zone.isEmpty())
+                        .distinct()
+                        .sorted()
+                        .toList()
+                : List.of();
     }
 
     private static Optional<Principals> principals(
@@ -576,6 +620,20 @@ public final class Router implements AutoCloseable {
     /// @throws io.kvasir.model.error.RequestFailedException if it should be called again
     public void createFirstAdmin() {
         shared.editor().orElseThrow().createFirstAdmin(Deadline.after(1, TimeUnit.MINUTES));
+    }
+
+    /// Stores the region and account of a cluster's first router, so that no other joins without
+    /// them. Needs `cluster-config`.
+    ///
+    /// @throws io.kvasir.model.error.RequestFailedException if it should be called again
+    public void storeAccount() {
+        try {
+            shared.editor().orElseThrow().storeAccount(Deadline.after(1, TimeUnit.MINUTES));
+        } catch (InvalidArgumentException e) {
+            LOG.warn(
+                    "Give every machine the same region and account, because the cluster cannot hold them: {}",
+                    e.getMessage());
+        }
     }
 
     /// Reads the users in the copy of a router with `cluster-config`.

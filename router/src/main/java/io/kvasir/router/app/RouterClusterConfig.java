@@ -7,7 +7,9 @@ import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigState;
 import io.kvasir.proto.internal.v1.DocumentState;
 import io.kvasir.proto.internal.v1.SelfCheck;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.DenyReview;
 import io.kvasir.router.access.Principals;
 import io.kvasir.router.config.ArchivesCheck;
 import io.kvasir.router.config.ConfigEditor;
@@ -52,6 +54,7 @@ final class RouterClusterConfig {
     private final ClusterUsers users = new ClusterUsers();
     private final Set<String> localKeyIds = ConcurrentHashMap.newKeySet();
     private volatile long warnedVersion;
+    private volatile Optional<DenyReview> review = Optional.empty();
     private volatile Supplier<String> heldArchive = () -> "";
 
     /// The configuration that may be copied to the backup archive, with the users' secrets. It is
@@ -154,8 +157,14 @@ final class RouterClusterConfig {
         HeldArchive archive = jobs.holdArchive(secrets, privateFiles);
         heldArchive = archive::name;
         secrets.watch(archive::accept);
-        parts.add(follower)
-                .start(held -> users.update(held.getUsers()), held -> apply(held, router, archive));
+        review = DenyReview.of(access);
+        Consumer<ClusterConfig> policies =
+                held -> {
+                    // First, so that restored users are never in force without their account.
+                    access.setClusterAccount(account(held.getSettings().getValuesMap()));
+                    users.update(held.getUsers());
+                };
+        parts.add(follower).start(policies, held -> apply(held, router, archive));
         jobs.archiveConfig(() -> archivable);
     }
 
@@ -193,6 +202,24 @@ final class RouterClusterConfig {
         return new Account(config().dynamodb().region(), config().dynamodb().account());
     }
 
+    /// Returns the region and account that these shared settings give the router when it starts.
+    private Account account(Map<String, String> shared) {
+        return new Account(
+                shared.getOrDefault(ClusterSetting.DYNAMODB_REGION.key(), own.dynamodb().region()),
+                shared.getOrDefault(
+                        ClusterSetting.DYNAMODB_ACCOUNT.key(), own.dynamodb().account()));
+    }
+
+    private void requireDeniesKept(ChangeSettingsRequest change) {
+        Map<String, String> values = new HashMap<>(follower.current().getSettings().getValuesMap());
+        Account present = account(values);
+        values.putAll(change.getSetMap());
+        change.getResetList().forEach(values::remove);
+        if (!change.getRestores() && !account(values).equals(present)) {
+            review.ifPresent(denies -> denies.checkRename(account(values)));
+        }
+    }
+
     private String problem(DocumentState state) {
         if (own.security().users().isPresent()) {
             return state.getVersion() == 0 ? "" : ClusterUsers.USES_FILE;
@@ -219,6 +246,7 @@ final class RouterClusterConfig {
                 change -> {
                     RouterConfig changed = settings.preview(change.getSetMap());
                     RegionName.requireKept(change, secrets, core.map().tables());
+                    requireDeniesKept(change);
                     String archives = ClusterSetting.ARCHIVES.key();
                     if (change.containsSet(archives) || change.getResetList().contains(archives)) {
                         ArchivesCheck.require(

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -70,11 +71,13 @@ public record ConfigEditor(
     }
 
     /// @param audit receives the difference, before it is committed
+    /// @param review receives the users before and after, and may reject the change
     /// @param references searches for the names of the added and removed users, afterwards
     public ConfigChange putUsers(
             PutUsersRequest request,
             Deadline deadline,
             Consumer<Map<String, ?>> audit,
+            BiConsumer<String, String> review,
             Function<Set<String>, List<UserInPolicies>> references) {
         ConfigDocument stored = read(ClusterConfig::getUsers, deadline);
         if (stored.getVersion() != request.getVersion()) {
@@ -84,6 +87,9 @@ public record ConfigEditor(
         UsersDocument before = new UsersDocument(stored);
         String text = before.restored(request.getDocument());
         check(before.redacted(), text);
+        if (!request.getRestores()) {
+            review.accept(before.redacted(), text);
+        }
         audit.accept(before.changesTo(text));
         // A document with placeholders for its secrets is an edit of the stored version, which may
         // be outdated. So only a complete document may discard the servers' copies.
@@ -165,7 +171,10 @@ public record ConfigEditor(
         AccessRequest request =
                 AccessRequest.builder(account, "kvasir:PutUsers", "*", Instant.now())
                         .with(ConditionKey.SECURE_TRANSPORT, "true")
-                        .unknown(ConditionKey.SOURCE_IP, ConditionKey.REQUESTED_REGION)
+                        .unknown(
+                                ConditionKey.SOURCE_IP,
+                                ConditionKey.USER_AGENT,
+                                ConditionKey.REQUESTED_REGION)
                         .build();
         return Stream.concat(
                         users.all().stream().filter(user -> !user.keyIds().isEmpty()),
@@ -186,11 +195,25 @@ public record ConfigEditor(
                             PutUsersRequest.newBuilder().setDocument(file.toString()).build(),
                             deadline,
                             _ -> {},
+                            (_, _) -> {},
                             _ -> List.of());
         } catch (RequestFailedException e) {
             if (e.code() != ErrorCode.CONDITION_FAILED) {
                 throw e;
             }
+        }
+    }
+
+    /// Stores this router's region and account as the cluster's, unless the cluster has them.
+    public void storeAccount(Deadline deadline) {
+        ConfigDocument held = read(ClusterConfig::getSettings, deadline);
+        var request =
+                ChangeSettingsRequest.newBuilder()
+                        .putSet(ClusterSetting.DYNAMODB_REGION.key(), account.region())
+                        .putSet(ClusterSetting.DYNAMODB_ACCOUNT.key(), account.id());
+        held.getValuesMap().keySet().forEach(request::removeSet);
+        if (request.getSetCount() > 0) {
+            var _ = changeSettings(request.build(), deadline, _ -> {});
         }
     }
 

@@ -2,6 +2,7 @@ package io.kvasir.router.dynamodb;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorText;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
@@ -36,6 +37,7 @@ import io.kvasir.router.dynamodb.operation.throughput.InsightsOperations;
 import io.kvasir.router.dynamodb.operation.transaction.TransactionOperations;
 import io.kvasir.router.dynamodb.operation.transfer.BulkPutOperations;
 import io.kvasir.router.dynamodb.operation.transfer.TransferOperations;
+import io.kvasir.router.region.MultiRegion;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
 import io.kvasir.streams.ChangeStreams;
@@ -185,6 +187,12 @@ public final class ApiOperations {
     /// Executes a request that another region forwarded for its replica of a table.
     public byte[] handleForwarded(TableName table, byte[] request) {
         return regional.orElseThrow().receive(table, request, this::find);
+    }
+
+    /// Reads a table's replica from another region, for its tags and policy; empty if that has
+    /// none.
+    public static Optional<Table> replica(MultiRegion regions, Table table, String region) {
+        return RegionalCalls.replica(regions, table, region);
     }
 
     public @Nullable ApiOperation find(String name) {

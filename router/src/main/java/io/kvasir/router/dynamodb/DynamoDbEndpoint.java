@@ -381,7 +381,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private static Origin origin(HttpRequest request, ApiOperation operation) {
-        return new Origin("dynamodb", operation.name(), request.peer());
+        return Origin.of("dynamodb", operation.name(), request);
     }
 
     private @Nullable ApiOperation operation(HttpRequest request) {

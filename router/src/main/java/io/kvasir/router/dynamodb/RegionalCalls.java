@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
@@ -91,17 +93,40 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
                 // The other region runs a version without GET_REPLICA.
                 return table;
             }
-            return ClusterCodec.fromWire(
-                    io.kvasir.proto.v1.Table.parseFrom(
-                            Base64.getDecoder().decode(response.contentOrThrow())));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("another region sent a malformed table", e);
+            return parse(response.contentOrThrow());
         } catch (DynamoDbException e) {
             if (!fallsBack(operation, request, e)) {
                 // Only a permitted caller may learn of the failure.
                 operation.authorize(request, guard.inRegion(call.region().get(), () -> table));
             }
             throw e;
+        }
+    }
+
+    /// Reads a table's replica from another region; empty if that has none.
+    ///
+    /// @throws RequestFailedException if the region cannot tell
+    static Optional<Table> replica(MultiRegion regions, Table table, String region) {
+        try {
+            return regions.forward(table, region, encode(GET_REPLICA, ""))
+                    .map(response -> parse(ForwardedResponse.decode(response).contentOrThrow()));
+        } catch (DynamoDbException e) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAVAILABLE, "region " + region + ": " + e.error().message());
+        } catch (RequestFailedException e) {
+            if (e.code() != ErrorCode.TABLE_NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static Table parse(String replica) {
+        try {
+            return ClusterCodec.fromWire(
+                    io.kvasir.proto.v1.Table.parseFrom(Base64.getDecoder().decode(replica)));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("another region sent a malformed table", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvasir.router.grpc;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
@@ -15,6 +16,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -56,6 +58,8 @@ public final class AccessInterceptor implements ServerInterceptor {
     private static final MethodRules RULES = new MethodRules();
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
     private final AccessControl control;
     private final RouterMetrics metrics;
@@ -85,7 +89,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
 
     private boolean authenticates(ServerCall<?, ?> call, @Nullable String authorization) {
-        return new GuardedCall<>(call, guards(peer(call), authorization))
+        return new GuardedCall<>(call, guards(peer(call), "", authorization))
                 .passes(_ -> {
                     if (authorization == null) {
                         throw new RequestFailedException(
@@ -110,7 +114,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         Function<String, RequestGuard> guards =
                 console != null
                         ? operation -> begin(console, operation)
-                        : guards(peer, authorization);
+                        : guards(peer, Strings.nullToEmpty(headers.get(USER_AGENT)), authorization);
         Optional<MethodRules.Rule<Q>> rule = RULES.of(call.getMethodDescriptor());
         if (rule.isPresent() && rule.get().check() == MethodRules.Check.ITEMS) {
             return Contexts.interceptCall(
@@ -134,12 +138,14 @@ public final class AccessInterceptor implements ServerInterceptor {
                         : next.startCall(guarded, headers));
     }
 
-    private Function<String, RequestGuard> guards(RemoteEnd peer, @Nullable String authorization) {
+    private Function<String, RequestGuard> guards(
+            RemoteEnd peer, String userAgent, @Nullable String authorization) {
         AtomicBoolean wasValid = new AtomicBoolean();
         return operation -> {
             try {
                 RequestGuard guard =
-                        control.authenticate(new Origin(API, operation, peer), authorization);
+                        control.authenticate(
+                                new Origin(API, operation, peer, userAgent), authorization);
                 wasValid.setRelease(true);
                 return guard;
             } catch (RequestFailedException e) {
@@ -153,7 +159,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     private RequestGuard begin(ConsoleCall call, String operation) {
         RemoteEnd browser = new RemoteEnd(call.getPeer(), call.getSecure());
         return control.begin(
-                new Origin("console", operation, browser),
+                new Origin("console", operation, browser, AccessRequest.CONSOLE_AGENT),
                 call.getAccessKeyId(),
                 call.getSessionToken(),
                 "TOTAL");

@@ -7,6 +7,7 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.PutUsersRequest;
+import io.kvasir.router.access.DenyReview;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
@@ -44,6 +45,7 @@ public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher
                         request,
                         caller.deadline(),
                         audit(caller),
+                        DenyReview.of(caller.guard()).orElseThrow()::checkUsers,
                         ((RequestGuard) caller.guard())::inResourcePolicies);
     }
 

@@ -41,6 +41,7 @@ import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.BulkAccess;
 import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.ReplicaAccess;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
 import io.kvasir.routing.wire.DataMethods;
@@ -125,6 +126,18 @@ final class MethodRules {
                         check,
                         _ -> List.of(),
                         (request, guard) -> more.accept(request, guard.copies())));
+    }
+
+    private <Q> void onReplica(
+            MethodDescriptor<Q, ?> method,
+            Function<Q, List<Permission>> permissions,
+            BiConsumer<Q, ReplicaAccess> more) {
+        rules.put(
+                method.getFullMethodName(),
+                new Rule<Q>(
+                        Check.ONCE,
+                        permissions,
+                        (request, guard) -> more.accept(request, guard.replicas())));
     }
 
     private <Q> void onGroup(
@@ -289,16 +302,24 @@ final class MethodRules {
                                 List.of(
                                         Permission.dynamoDb(
                                                 "UpdateTable", table(request.getTable()))),
-                        (request, guard) ->
-                                guard.copies().requireNewReplica(table(request.getTable()))));
-        add(
+                        (request, guard) -> {
+                            guard.copies().requireNewReplica(table(request.getTable()));
+                            guard.replicas()
+                                    .requireCreation(
+                                            table(request.getTable()), request.getRegionsList());
+                        }));
+        onReplica(
                 RegionsGrpc.getRemoveReplicaMethod(),
-                Check.ONCE,
                 request ->
                         Stream.of("UpdateTable", "DeleteTableReplica")
                                 .map(action ->
                                         Permission.dynamoDb(action, table(request.getTable())))
-                                .toList());
+                                .toList(),
+                (request, access) ->
+                        access.requireRemoval(
+                                table(request.getTable()),
+                                request.getRegionsList(),
+                                request.getForce()));
         onTable(
                 RegionsGrpc.getListReplicasMethod(),
                 "DescribeTable",
@@ -340,14 +361,22 @@ final class MethodRules {
                                 .flatMap(log -> link(log.getRoute(), false).stream())
                                 .toList());
         add(RegionLinkGrpc.getJoinMethod(), Check.ONCE, request -> link(request.getRoute(), true));
-        add(
+        onReplica(
                 RegionLinkGrpc.getForwardMethod(),
-                Check.ONCE,
-                request -> link(request.getRoute(), true));
-        add(
+                request -> link(request.getRoute(), true),
+                // The first line names the operation.
+                (request, access) ->
+                        access.requireForwarded(
+                                request.getRequest().toStringUtf8().split("\n", 2)[0],
+                                table(request.getRoute().getTable())));
+        onReplica(
                 RegionLinkGrpc.getGossipMethod(),
-                Check.ONCE,
-                request -> link(request.getRoute(), request.getLeave()));
+                request -> link(request.getRoute(), request.getLeave()),
+                (request, access) -> {
+                    if (request.getLeave()) {
+                        access.requireLeave(table(request.getRoute().getTable()));
+                    }
+                });
     }
 
     /// @param manages whether the other region creates, changes or deletes the local replica

@@ -25,9 +25,12 @@ import io.kvasir.proto.v1.ListTablesResponse;
 import io.kvasir.proto.v1.RepairIndexRequest;
 import io.kvasir.proto.v1.RepairIndexResponse;
 import io.kvasir.proto.v1.ResourcePolicy;
+import io.kvasir.proto.v1.ResourcePolicyChange;
 import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.UpdateTableRequest;
+import io.kvasir.router.access.DenyReview;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.access.ResourcePolicyCheck;
 import io.kvasir.router.access.TableWarnings;
 import io.kvasir.router.dynamodb.operation.TableArn;
@@ -36,6 +39,7 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.execute.index.ReindexRun;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// The `kvasir.v1.Tables` service. It forwards requests to the control plane's leader and updates
@@ -46,18 +50,26 @@ public final class TablesProxy implements BindableService {
     private final CallDispatcher dispatcher;
     private final TableWarnings warnings;
     private final TableArn arns;
+    private final Optional<DenyReview> review;
+    private final boolean storesPolicies;
 
+    /// @param review empty if the router has no users
+    /// @param storesPolicies whether it then still accepts resource policies
     public TablesProxy(
             RoutingCore core,
             GlobalTables global,
             CallDispatcher dispatcher,
             TableWarnings warnings,
-            TableArn arns) {
+            TableArn arns,
+            Optional<DenyReview> review,
+            boolean storesPolicies) {
         this.core = core;
         this.global = global;
         this.dispatcher = dispatcher;
         this.warnings = warnings;
         this.arns = arns;
+        this.review = review;
+        this.storesPolicies = storesPolicies;
     }
 
     @Override
@@ -78,6 +90,12 @@ public final class TablesProxy implements BindableService {
         JobTable.requireOther(new TableName(request.getTable()));
         if (request.getSettings().hasResourcePolicy()) {
             validate(request.getSettings().getResourcePolicy(), false);
+            ResourcePolicyCheck.requireEnforced(
+                    review,
+                    storesPolicies,
+                    MethodRules.table(request.getTable()),
+                    Optional.empty(),
+                    request.getSettings().getResourcePolicy().getDocument());
         }
         return forward(TablesGrpc.getCreateTableMethod(), request, caller)
                 .thenApply(this::withWarnings);
@@ -89,6 +107,7 @@ public final class TablesProxy implements BindableService {
             validate(
                     request.getResourcePolicyChange().getPolicy(),
                     request.getResourcePolicyChange().hasStream());
+            requireEnforced(new TableName(request.getTable()), request.getResourcePolicyChange());
         }
         return forward(TablesGrpc.getUpdateTableMethod(), request, caller)
                 .thenApply(this::withWarnings);
@@ -146,6 +165,26 @@ public final class TablesProxy implements BindableService {
     private static void validate(ResourcePolicy policy, boolean isOfStream) {
         var _ = Policy.parseResource(policy.getDocument());
         ResourcePolicyCheck.requireValidActions(policy.getDocument(), isOfStream);
+    }
+
+    private void requireEnforced(TableName name, ResourcePolicyChange change) {
+        if (change.getRestores() && review.isPresent()) {
+            return;
+        }
+        Optional<Table> table = core.tables().cached(name);
+        Resource resource = Resource.of(name);
+        if (change.hasStream()) {
+            resource =
+                    resource.stream(
+                            table.stream()
+                                    .flatMap(each -> each.streams().stream())
+                                    .filter(stream -> stream.number() == change.getStream())
+                                    .map(Resource::label)
+                                    .findFirst()
+                                    .orElse("*"));
+        }
+        ResourcePolicyCheck.requireEnforced(
+                review, storesPolicies, resource, table, change.getPolicy().getDocument());
     }
 
     private TableResponse withWarnings(TableResponse response) {

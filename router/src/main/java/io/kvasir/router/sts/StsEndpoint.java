@@ -99,7 +99,7 @@ public record StsEndpoint(
                         "Version '" + form.get("Version") + "' must be " + VERSION);
             }
             String action = required(form, "Action");
-            Origin origin = new Origin("sts", action, request.peer());
+            Origin origin = Origin.of("sts", action, request);
             return switch (action) {
                 case WEB_IDENTITY -> assumeWithToken(origin, form);
                 case "AssumeRole", CALLER_IDENTITY -> signed(origin, request, form);
@@ -211,7 +211,7 @@ public record StsEndpoint(
         String keyId = ((AuthResult.Authenticated) result).accessKeyId();
         Identity caller = roles.caller(origin, keyId, Authenticator.sessionToken(request));
         return origin.operation().equals(CALLER_IDENTITY)
-                ? callerIdentity(origin, caller.arn(account), id(caller))
+                ? callerIdentity(origin, caller.arn(account), caller.userId())
                 : result(
                         origin,
                         session(roles.assumeWithKey(origin, sessionRequest(form), caller, keyId)));
@@ -219,10 +219,6 @@ public record StsEndpoint(
 
     private HttpReply callerIdentity(Origin origin, String arn, String id) {
         return result(origin, text("Arn", arn), text("UserId", id), text("Account", account.id()));
-    }
-
-    private static String id(Identity identity) {
-        return identity.name().replace('/', ':');
     }
 
     private String session(Session session) {
@@ -235,7 +231,7 @@ public record StsEndpoint(
                 + element(
                         "AssumedRoleUser",
                         text("Arn", session.identity().arn(account)),
-                        text("AssumedRoleId", id(session.identity())));
+                        text("AssumedRoleId", session.identity().userId()));
     }
 
     private static HttpReply result(Origin origin, String... members) {

@@ -38,11 +38,19 @@ class IndirectAccessTest {
     private static final String THINGS = Account.DEFAULT.tableArn("things");
     private static final String GROUPS = Account.DEFAULT.tableArn("kvasir.groups");
     private static final String RECORDS = statement("Allow", "dynamodb:GetRecords", "*");
+    private static final String LINK =
+            statement("Allow", "kvasir:Replicate", "*")
+                    + ","
+                    + statement("Allow", "kvasir:ManageReplica", "*");
     private static final String POLICY =
             """
             {"Statement": [
               {"Effect": "Deny", "Action": "dynamodb:*", "Resource": "*",
                "Principal": {"AWS": "arn:aws:iam::123456789012:user/banned"}},
+              {"Effect": "Deny", "Action": "*", "Resource": "*",
+               "Principal": {"AWS": "arn:aws:iam::123456789012:user/shut-out"}},
+              {"Effect": "Deny", "Action": ["dynamodb:DeleteTable", "dynamodb:TagResource"], "Resource": "*",
+               "Principal": {"AWS": "arn:aws:iam::123456789012:user/link"}},
               {"Effect": "Deny", "Action": "*", "Principal": "*",
                "Resource": "arn:aws:dynamodb:us-east-1:111122223333:table/things"}]}
             """;
@@ -87,6 +95,10 @@ class IndirectAccessTest {
                                 EVERYTHING.replace(
                                         "}",
                                         ",'Condition':{'StringEquals':{'dynamodb:ReturnValues':'NONE'}}}"),
+                                "link",
+                                LINK,
+                                "shut-out",
+                                LINK,
                                 "fenced",
                                 EVERYTHING + "," + statement("Deny", "*", GROUPS)));
     }
@@ -171,5 +183,41 @@ class IndirectAccessTest {
         assertThat(call(router.as("viewer"), "DescribeTable", "@T"))
                 .startsWith("OK")
                 .doesNotContain("111122223333");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '`',
+            value = {
+                "link, Gossip, leave:true, true",
+                "link, Forward, request:'TagResource\\n{}', true",
+                "link, Forward, request:'DescribeTable\\n{}', false",
+                "shut-out, Gossip, leave:true, true",
+                "shut-out, Gossip, leave:false, false",
+                "shut-out, ReadLog, after:1, false"
+            })
+    void policyOfATableBindsOtherRegionsButNotReplication(
+            String user, String method, String request, boolean isDenied) {
+        assertThat(call(router.as(user), method, "route{@T} " + request).contains(DENIED))
+                .isEqualTo(isDenied);
+    }
+
+    @Test
+    void aStoredDenyThatCannotApplyMayStayButNotChange() {
+        String update = "@T resource_policy_change{policy{revision:'2' document:'%s'}}";
+        String stored = POLICY.replace('\n', ' ');
+
+        assertThat(
+                        call(
+                                router.as("writer"),
+                                "UpdateTable",
+                                update.formatted(stored.replace("banned", "other"))))
+                .doesNotContain("INVALID_ARGUMENT");
+        assertThat(
+                        call(
+                                router.as("writer"),
+                                "UpdateTable",
+                                update.formatted(stored.replace("1111", "4444"))))
+                .contains("INVALID_ARGUMENT", "cannot apply");
     }
 }

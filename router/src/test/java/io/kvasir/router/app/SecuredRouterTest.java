@@ -506,6 +506,13 @@ class SecuredRouterTest {
         try (SecuredRouter open = new SecuredRouter(directory, TABLE, Map.of())) {
             assertThat(call(open.plain, "DescribeTable", "@T"))
                     .contains("encrypted-volumes", "not enforced");
+            assertThat(
+                            call(
+                                    open.plain,
+                                    "UpdateTable",
+                                    "@T resource_policy_change{policy{revision:'2' document:'%s'}}"
+                                            .formatted(POLICY.replace('\n', ' '))))
+                    .contains("INVALID_ARGUMENT", "has no users");
             assertThat(call(open.plain, "GetItem", GET)).startsWith("OK");
             open.awaitAudit("read", "grpc", "dynamodb:GetItem", "done");
             sdkGet(open, "http", "root", SECRET);

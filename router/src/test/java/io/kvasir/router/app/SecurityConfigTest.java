@@ -1,5 +1,6 @@
 package io.kvasir.router.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.runtime.settings.Settings;
@@ -27,6 +28,19 @@ class SecurityConfigTest {
     @Test
     void rejectsBlankVariableThatWouldOverrideTheFile() throws IOException {
         assertRejected("users: users.json", Map.of("KVASIR_USERS", ""));
+    }
+
+    @Test
+    void arnsAreStrictExceptInATrialCluster() {
+        assertThat(hasStrictArns(Map.of())).isTrue();
+        assertThat(hasStrictArns(Map.of("KVASIR_STRICT_ARNS", "false"))).isFalse();
+        assertThat(hasStrictArns(Map.of("KVASIR_TRIAL", "true"))).isFalse();
+    }
+
+    private static boolean hasStrictArns(Map<String, String> environment) {
+        return RouterConfig.from(Settings.load(Optional.empty(), environment, Map.of()))
+                .dynamodb()
+                .strictArns();
     }
 
     private void assertRejected(String yaml, Map<String, String> environment) throws IOException {

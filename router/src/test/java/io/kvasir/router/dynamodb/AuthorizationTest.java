@@ -306,6 +306,60 @@ class AuthorizationTest {
         assertThat(table.asAnn("UpdateTable", update.replace("ACTION", "Create"))).contains(DENIED);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Create, CreateTableReplica",
+        "Create, CreateTable",
+        "Delete, DeleteTableReplica",
+        "Delete, DeleteTable"
+    })
+    void denyForAnotherRegionBindsChangesOfItsReplica(String change, String action) {
+        table.grant(
+                EVERYTHING
+                        + ",{Effect:'Deny',Action:'dynamodb:%s',Resource:'arn:aws:dynamodb:eu-west-1:*:table/tab'}"
+                                .formatted(action));
+        String update = "TableName:'tab',ReplicaUpdates:[{CHANGE:{RegionName:'eu-west-1'}}]";
+
+        assertThat(table.asAnn("UpdateTable", update.replace("CHANGE", change)))
+                .contains(DENIED, action);
+    }
+
+    /// The import reads the prefix `ann/`, and the export writes it.
+    @ParameterizedTest
+    @CsvSource({
+        "Deny, Resource, main/ann/private/*, true",
+        "Deny, Resource, main/ann/pay.json, true",
+        "Deny, Resource, ma?n/*/pay.json, true",
+        "Deny, Resource, main/anna/*, false",
+        "Deny, Resource, main/ann, false",
+        "Allow, NotResource, main/ann/private/*, true",
+        "Allow, NotResource, main/bob/*, false"
+    })
+    void exceptionBelowAPrefixBindsTheJobsOnThatPrefix(
+            String effect, String element, String objects, boolean isDenied) {
+        table.grant(
+                "{Effect:'Allow',Action:'%s',Resource:'*'},{Effect:'%s',Action:'s3:*',%s:'arn:aws:s3:::%s'}"
+                        .formatted(
+                                effect.equals("Deny") ? "*" : "dynamodb:*",
+                                effect,
+                                element,
+                                objects));
+
+        assertThat(copies().filter(row -> !row.operation().startsWith("Restore")))
+                .hasSize(2)
+                .allMatch(row ->
+                        table.asAnn(row.operation(), row.request()).contains(DENIED) == isDenied);
+    }
+
+    @Test
+    void conditionsSeeTheUserAgent() {
+        table.grant(
+                EVERYTHING
+                        + ",{Effect:'Deny',Action:'*',Resource:'*',Condition:{StringLike:{'aws:UserAgent':'Java-http-client/*'}}}");
+
+        assertThat(table.asAnn("GetItem", GET)).contains(DENIED);
+    }
+
     static Stream<Row> copies() {
         return all().filter(row -> row.operation().matches("(Restore|Export|Import).*"));
     }

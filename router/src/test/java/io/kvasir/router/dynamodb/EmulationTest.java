@@ -17,7 +17,8 @@ class EmulationTest {
     private static final String KEY = "{a:{S:'1'},b:{S:'1'}}";
     private static final String ON_DEMAND = "BillingMode:'PAY_PER_REQUEST',";
 
-    private final LocalEndpoint endpoint = new LocalEndpoint(new Emulation(true, true, false));
+    private final LocalEndpoint endpoint =
+            new LocalEndpoint(new Emulation(true, true, false, false));
     @RegisterExtension private final IndexedTable table = new IndexedTable(endpoint);
 
     private JsonNode streams(String operation, String members) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.policy.Account;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,5 +177,82 @@ class PolicyOperationsTest {
                     """)
     void reportsMissingAndInvalidPolicies(String operation, String request, String response) {
         assertThat(table.asRoot(operation, request)).contains(response);
+    }
+
+    /// `@F` is the table's ARN in a foreign account, and `@I` the start of an IAM ARN there.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    Principal:'*',Resource:'@F'                                    | account 123456789012
+                    Principal:'*',Resource:'arn:aws:dynamodb:eu-west-1:*:table/*'  | us-east-1
+                    Principal:'*',Resource:'arn:aws-cn:dynamodb:*:*:table/tab'     | aws-cn
+                    Principal:'*',Resource:['@F','@T/index/*']                     | 111122223333
+                    Principal:'*',Resource:['@F','@T']                             |
+                    Principal:'*',Resource:['@T','@S']                             |
+                    Principal:'*',Resource:'@T2'                                   | tab2
+                    Principal:'*',Resource:'@S'                                    | stream
+                    Principal:'*',Resource:'arn:aws:dynamodb:*:*:table/t?b/index/g*' |
+                    Principal:'*',Resource:'arn:aws:dynamodb:*:*:table/${aws:SourceVpc}' | aws:SourceVpc
+                    Principal:'*',NotResource:'@F'                                 |
+                    Principal:{AWS:'111122223333'},Resource:'*'                    | 111122223333
+                    Principal:{AWS:['@Iuser/ann','arn:aws:iam::123456789012:user/bob']},Resource:'*' | user/ann
+                    Principal:{AWS:['@Iuser/ann','123456789012']},Resource:'*'     |
+                    Principal:{AWS:'arn:aws:iam::123456789012:user/sales/ann'},Resource:'*' | sales/ann
+                    Principal:{AWS:'arn:aws:iam::123456789012:user/region/eu'},Resource:'*' |
+                    IF{StringEquals:{'aws:SourceVpc':'vpc-1'}}                     | aws:SourceVpc
+                    IF{StringNotEquals:{'aws:SourceVpc':'vpc-1'}}                  |
+                    IF{Bool:{'aws:MultiFactorAuthPresent':'false'}}                | MultiFactorAuthPresent
+                    IF{BoolIfExists:{'aws:MultiFactorAuthPresent':'false'}}        |
+                    IF{StringEquals:{'aws:RequestedRegion':'eu-west-1'}}           | aws:RequestedRegion
+                    IF{StringNotEquals:{'aws:RequestedRegion':'us-east-1'}}        |
+                    IF{StringEquals:{'aws:PrincipalAccount':'111122223333'}}       | aws:PrincipalAccount
+                    IF{ArnLike:{'aws:PrincipalArn':'@Iuser/*'}}                    | 111122223333
+                    IF{StringLike:{'aws:PrincipalArn':'*:user/ann'}}               |
+                    IF{StringEquals:{'aws:PrincipalType':'FederatedUser'}}         | aws:PrincipalType
+                    IF{StringEquals:{'aws:PrincipalType':'AssumedRole'}}           |
+                    IF{StringLike:{'aws:userid':'AROAEXAMPLE0123456789:*'}}        | aws:userid
+                    IF{NumericGreaterThan:{'aws:EpochTime':'soon'}}                | aws:EpochTime
+                    IF{StringEquals:{'dynamodb:LeadingKeys':'${www.amazon.com:user_id}'}} | user_id
+                    """)
+    void rejectsADenyThatCannotApply(String members, String reason) {
+        String statement =
+                members.replace("IF", "Principal:'*',Resource:'*',Condition:")
+                        .replace("@F", "arn:aws:dynamodb:us-east-1:111122223333:table/tab")
+                        .replace("@I", "arn:aws:iam::111122223333:");
+        String policy = table.policy("{Effect:'Deny',Action:'dynamodb:Scan'," + statement + "}");
+
+        assertThat(table.asRoot("PutResourcePolicy", TABLE + ",Policy:" + policy))
+                .contains(reason == null ? List.of("RevisionId") : List.of("cannot apply", reason));
+    }
+
+    @Test
+    void rejectsADenyThatCannotApplyOnANewTableAndOnAStream() {
+        String policy = table.policy("{Effect:'Deny',Principal:'*',Action:'*',Resource:'@T'}");
+
+        assertThat(table.asRoot("PutResourcePolicy", "ResourceArn:'@S',Policy:" + policy))
+                .contains("ValidationException", "cannot apply");
+        assertThat(
+                        table.asRoot(
+                                "CreateTable",
+                                "TableName:'tab2',BillingMode:'PAY_PER_REQUEST',KeySchema:[{AttributeName:'a',KeyType:'HASH'}],"
+                                        + "AttributeDefinitions:[{AttributeName:'a',AttributeType:'S'}],ResourcePolicy:"
+                                        + policy))
+                .contains("ValidationException", "cannot apply");
+    }
+
+    @Test
+    void routerWithoutUsersRejectsAPolicy() {
+        try (LocalEndpoint open = new LocalEndpoint()) {
+            new IndexedTable(open).create("BillingMode:'PAY_PER_REQUEST'", "");
+
+            assertThat(
+                            open.call(
+                                    "PutResourcePolicy",
+                                    table.json(TABLE + ",Policy:" + forAnn("Deny"))))
+                    .contains("ValidationException", "has no users");
+        }
     }
 }

@@ -229,6 +229,16 @@ class MultiActiveApiIT {
                         .formatted(arn(EU));
         direct.putResourcePolicy(put -> put.resourceArn(arn(EU)).policy(policy));
         assertDenied(() -> protect(shop), EU);
+
+        direct.putResourcePolicy(put ->
+                put.resourceArn(arn(EU))
+                        .policy(policy.replace("shop", "admin").replace("Update", "Delete")));
+        var delete = ReplicationGroupUpdate.builder().delete(action -> action.regionName(EU));
+        assertDenied(
+                () ->
+                        home.updateTable(
+                                update -> update.tableName(table).replicaUpdates(delete.build())),
+                EU);
     }
 
     @Test

@@ -11,8 +11,12 @@ import java.util.Set;
 
 /// One action on one resource, with the values of its condition keys.
 public final class AccessRequest {
+    /// The value of `aws:UserAgent` in the console.
+    public static final String CONSOLE_AGENT = "kvasir-console";
+
     final Account account;
     final Instant now;
+    final boolean isPrefix;
     final Map<ConditionKey, List<String>> values;
     final Set<ConditionKey> unknown;
     final Set<ConditionKey> every;
@@ -24,6 +28,7 @@ public final class AccessRequest {
     private AccessRequest(Builder builder) {
         account = builder.account;
         now = builder.now;
+        isPrefix = builder.isPrefix;
         values = builder.values.clone();
         unknown = builder.unknown.clone();
         every = builder.every.clone();
@@ -59,6 +64,7 @@ public final class AccessRequest {
         private final EnumSet<ConditionKey> every = EnumSet.noneOf(ConditionKey.class);
         private Map<String, String> resourceTags = Map.of();
         private Map<String, String> requestTags = Map.of();
+        private boolean isPrefix;
 
         private Builder(Account account, String action, String resource, Instant now) {
             this.account = account;
@@ -88,6 +94,13 @@ public final class AccessRequest {
         /// still be denied once they are known.
         public Builder unknown(ConditionKey... keys) {
             Collections.addAll(unknown, keys);
+            return this;
+        }
+
+        /// Declares that the request reaches every resource that starts with its ARN, without the
+        /// final `*`. An exception for any of them then applies to the whole request.
+        public Builder prefix() {
+            isPrefix = true;
             return this;
         }
 

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A pattern for ARNs. Its six fields match separately, so that a wildcard for the region cannot
@@ -53,13 +54,24 @@ final class ArnPattern {
 
     /// @param arn the result of [#split]
     boolean matches(List<String> arn, Context context) {
+        return matches(arn, false, context);
+    }
+
+    /// @param isPrefix whether the ARN's final `*` stands for any text, of which one must match
+    boolean matches(List<String> arn, boolean isPrefix, Context context) {
         if (text.equals("*")) {
             return true;
         }
         boolean matches = arn.size() == FIELDS;
         for (int i = FIELDS - 1; matches && i >= 0; i--) {
             Template field = fields.get(i);
-            matches = field.matches(arn.get(i), false, context) && !field.escapesArn(context);
+            String value = arn.get(i);
+            matches =
+                    ((isPrefix && i == FIELDS - 1)
+                                    ? field.matchesSomeStartingWith(
+                                            value.substring(0, value.length() - 1), context)
+                                    : field.matches(value, false, context))
+                            && !field.escapesArn(context);
         }
         return matches;
     }
@@ -80,6 +92,25 @@ final class ArnPattern {
         return admits(SERVICE, "dynamodb")
                 && !isOutside(account)
                 && ANY_TABLE.matcher(VARIABLE.matcher(sources.getLast()).replaceAll("*")).matches();
+    }
+
+    /// Whether this can match an ARN, for some values of its variables.
+    ///
+    /// @param arn a final `*` stands for any text, and a region or account `*` for any
+    boolean admits(String arn) {
+        List<String> parts = split(arn);
+        String path = parts.getLast();
+        Glob own = Glob.of(VARIABLE.matcher(path()).replaceAll("*"));
+        return IntStream.range(0, FIELDS - 1)
+                        .allMatch(i -> parts.get(i).equals("*") || admits(i, parts.get(i)))
+                && (path.endsWith("*")
+                        ? own.matchesSomeStartingWith(path.substring(0, path.length() - 1))
+                        : own.matches(path));
+    }
+
+    /// The last field, such as `table/Music`.
+    String path() {
+        return sources.getLast();
     }
 
     boolean matchesEverything() {

@@ -64,9 +64,10 @@ final class Condition {
         this.values = List.copyOf(values);
         keys.add(name);
         // An unknown key has no value to compare.
-        if (name.key() != ConditionKey.OTHER || test.equals("Null")) {
+        if (name.key().type() != ConditionKey.Type.ANY || test.equals("Null")) {
             values.forEach(value -> alternatives.add(comparison(test, value)));
-        } else if (name.isSubject() && (test.startsWith("String") || test.startsWith("Arn"))) {
+        } else if (name.key() != ConditionKey.OTHER
+                || (name.isSubject() && (test.startsWith("String") || test.startsWith("Arn")))) {
             values.forEach(value -> addIfValid(test, value));
         }
         keys.forEach(each -> inputs.add(each.key()));
@@ -84,6 +85,19 @@ final class Condition {
     /// The tested key, and the variables in its values.
     List<KeyName> keys() {
         return keys;
+    }
+
+    List<String> values() {
+        return values;
+    }
+
+    /// Whether a request that has the key must match one of the values.
+    boolean needsMatch() {
+        return !isNegated && !operator.equals("Null");
+    }
+
+    boolean hasValidValue() {
+        return !alternatives.isEmpty();
     }
 
     /// The values that the caller's ARN or account is compared with.
@@ -136,8 +150,15 @@ final class Condition {
             return (actual, context) -> pattern.matches(ArnPattern.split(actual), context);
         }
         if (test.startsWith("Date")) {
-            Instant limit = date(value);
-            return (actual, _) -> admits(test, Instant.parse(actual).compareTo(limit));
+            Instant limit =
+                    date(value)
+                            .orElseThrow(() ->
+                                    new InvalidArgumentException(
+                                            "date '"
+                                                    + value
+                                                    + "' must be epoch seconds or like 2030-01-31T12:00:00Z"));
+            return (actual, _) ->
+                    date(actual).filter(each -> admits(test, each.compareTo(limit))).isPresent();
         }
         if (test.startsWith("Numeric")) {
             BigDecimal limit =
@@ -183,16 +204,16 @@ final class Condition {
         }
     }
 
-    private static Instant date(String text) {
+    private static Optional<Instant> date(String text) {
         try {
             // A number is in epoch seconds, but only from five digits on: four would be a year.
-            return text.matches("\\d{5,12}")
-                    ? Instant.ofEpochSecond(Long.parseLong(text))
-                    : OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
-                            .toInstant();
-        } catch (DateTimeException e) {
-            throw new InvalidArgumentException(
-                    "date '" + text + "' must be epoch seconds or like 2030-01-31T12:00:00Z");
+            return Optional.of(
+                    text.matches("\\d{5,12}")
+                            ? Instant.ofEpochSecond(Long.parseLong(text))
+                            : OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00Z")
+                                    .toInstant());
+        } catch (DateTimeException _) {
+            return Optional.empty();
         }
     }
 

@@ -25,6 +25,12 @@ public enum ConditionKey {
     CURRENT_TIME("aws:CurrentTime", Type.DATE),
     VIA_AWS_SERVICE("aws:ViaAWSService", Type.BOOLEAN),
     PRINCIPAL_IS_AWS_SERVICE("aws:PrincipalIsAWSService", Type.BOOLEAN),
+    // Earlier releases stored conditions on the next four keys unchecked, so any operator must
+    // load.
+    EPOCH_TIME("aws:EpochTime", Type.ANY),
+    PRINCIPAL_TYPE("aws:PrincipalType", Type.ANY),
+    USER_ID("aws:userid", Type.ANY),
+    USER_AGENT("aws:UserAgent", Type.ANY),
     /// An issuer's subject, or a key that Kvasir does not know and that is therefore always absent.
     OTHER("", Type.ANY);
 

@@ -20,6 +20,7 @@ record Context(Identity identity, AccessRequest request, List<String> resource) 
                     FULL_TABLE_SCAN,
                     SOURCE_IP,
                     SECURE_TRANSPORT,
+                    USER_AGENT,
                     TAG_KEYS ->
                     request.values.getOrDefault(name.key(), List.of());
             case OTHER -> tag(identity.claims(), name);
@@ -33,6 +34,9 @@ record Context(Identity identity, AccessRequest request, List<String> resource) 
             case PRINCIPAL_ACCOUNT, RESOURCE_ACCOUNT -> List.of(request.account.id());
             case REQUESTED_REGION -> List.of(request.account.region());
             case CURRENT_TIME -> List.of(request.now.truncatedTo(ChronoUnit.SECONDS).toString());
+            case EPOCH_TIME -> List.of(Long.toString(request.now.getEpochSecond()));
+            case PRINCIPAL_TYPE -> List.of(identity.type());
+            case USER_ID -> List.of(identity.userId());
             case VIA_AWS_SERVICE, PRINCIPAL_IS_AWS_SERVICE -> List.of("false");
         };
     }

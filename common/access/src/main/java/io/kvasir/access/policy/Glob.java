@@ -59,6 +59,20 @@ public final class Glob {
         return next == symbols.length;
     }
 
+    /// Whether this matches some text that starts with the prefix.
+    boolean matchesSomeStartingWith(String prefix) {
+        int next = 0;
+        for (int character : prefix.codePoints().toArray()) {
+            if (next < symbols.length && symbols[next] == ANY_TEXT) {
+                return true;
+            }
+            if (next == symbols.length || !accepts(symbols[next++], character, false)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static boolean accepts(int symbol, int character, boolean ignoresCase) {
         return symbol == character
                 || symbol == ANY_CHARACTER

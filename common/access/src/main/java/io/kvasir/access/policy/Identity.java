@@ -40,4 +40,17 @@ public record Identity(
     public String principalArn(Account account) {
         return role.map(account::roleArn).orElseGet(() -> account.userArn(name));
     }
+
+    /// Returns `aws:userid`: a user's name, or `ROLE:SESSION`.
+    public String userId() {
+        return name.replace('/', ':');
+    }
+
+    /// Returns `aws:PrincipalType`.
+    String type() {
+        if (role.isPresent()) {
+            return "AssumedRole";
+        }
+        return name.equals(ANONYMOUS) ? "Anonymous" : "User";
+    }
 }

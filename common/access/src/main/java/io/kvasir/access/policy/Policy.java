@@ -70,6 +70,22 @@ public final class Policy {
                 .toList();
     }
 
+    /// Finds the Deny statements that can match no request.
+    public Stream<IneffectiveDeny> ineffectiveDenies(String owner, DenyScope scope) {
+        return statements.stream()
+                .filter(each -> !each.allows())
+                .flatMap(each ->
+                        scope
+                                .obstacle(each)
+                                .map(reason ->
+                                        new IneffectiveDeny(
+                                                owner,
+                                                each.source(),
+                                                label + ", " + each.label(),
+                                                reason))
+                                .stream());
+    }
+
     /// Returns those of the users that a principal or a condition singles out by name.
     public Set<String> usersAmong(Set<String> names) {
         Set<String> found = new TreeSet<>();

@@ -89,10 +89,12 @@ final class PolicyParser {
         if (actions.isEmpty() || principals.filter(List::isEmpty).isPresent()) {
             // The statement has only actions or principals of other AWS services, so it never
             // applies. Its conditions are not parsed, because they may use those services' keys.
-            return new Statement(label, allows, principals, Set.of(), List.of(), false, List.of());
+            return new Statement(
+                    label, node, allows, principals, Set.of(), List.of(), false, List.of());
         }
         return new Statement(
                 label,
+                node,
                 allows,
                 principals,
                 actions,

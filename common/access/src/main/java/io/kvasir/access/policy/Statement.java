@@ -1,5 +1,6 @@
 package io.kvasir.access.policy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -7,11 +8,13 @@ import java.util.Set;
 /// One statement of a policy.
 ///
 /// @param label its Sid or number
+/// @param source its JSON, by which an unchanged statement is recognized
 /// @param principals absent in an identity policy
 /// @param actions with wildcards and NotAction resolved
 /// @param excludesResources whether `resources` came from NotResource
 record Statement(
         String label,
+        JsonNode source,
         boolean allows,
         Optional<List<String>> principals,
         Set<String> actions,
@@ -66,9 +69,11 @@ record Statement(
     }
 
     private boolean namesResource(Context context, boolean asSystemTable) {
+        // To withhold a prefix, a statement need only name one resource under it.
+        boolean isPrefix = context.request().isPrefix && allows == excludesResources;
         for (ArnPattern pattern : resources) {
             if ((!asSystemTable || pattern.namesSystemTable())
-                    && pattern.matches(context.resource(), context)) {
+                    && pattern.matches(context.resource(), isPrefix, context)) {
                 return true;
             }
         }

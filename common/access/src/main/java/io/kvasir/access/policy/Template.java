@@ -73,20 +73,31 @@ final class Template {
     }
 
     boolean matches(String text, boolean ignoresCase, Context context) {
+        Glob glob = resolve(context);
+        return glob != null && glob.matches(text, ignoresCase);
+    }
+
+    boolean matchesSomeStartingWith(String prefix, Context context) {
+        Glob glob = resolve(context);
+        return glob != null && glob.matchesSomeStartingWith(prefix);
+    }
+
+    /// Returns null if a variable has no value.
+    private @Nullable Glob resolve(Context context) {
         if (variables.isEmpty()) {
-            return fixed.getFirst().matches(text, ignoresCase);
+            return fixed.getFirst();
         }
         List<Glob> parts = new ArrayList<>();
         for (int i = 0; i < variables.size(); i++) {
             List<String> values = context.values(variables.get(i).key());
             String value = values.size() == 1 ? values.getFirst() : variables.get(i).fallback();
             if (value == null) {
-                return false;
+                return null;
             }
             parts.add(fixed.get(i));
             parts.add(Glob.literal(value));
         }
         parts.add(fixed.getLast());
-        return Glob.joined(parts).matches(text, ignoresCase);
+        return Glob.joined(parts);
     }
 }

@@ -2,7 +2,9 @@ package io.kvasir.access.user;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.DenyScope;
 import io.kvasir.access.policy.Identity;
+import io.kvasir.access.policy.IneffectiveDeny;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Role;
 import io.kvasir.access.role.Roles;
@@ -207,6 +209,38 @@ public final class Users {
             return pair.length == 2 ? Optional.of(List.of(pair)) : Optional.empty();
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
+        }
+    }
+
+    /// Finds the Deny statements of users and roles that can match no request.
+    ///
+    /// @param accounts as in [DenyScope]
+    public List<IneffectiveDeny> ineffectiveDenies(List<Account> accounts) {
+        List<IneffectiveDeny> found = new ArrayList<>();
+        for (User user : byName.values()) {
+            DenyScope scope = DenyScope.ofIdentity(accounts, List.of());
+            user.identity()
+                    .policies()
+                    .forEach(policy ->
+                            policy.ineffectiveDenies("user " + user.name(), scope)
+                                    .forEach(found::add));
+        }
+        for (Role role : roles.all()) {
+            DenyScope scope = DenyScope.ofIdentity(accounts, role.subjectKeys());
+            role.policies()
+                    .forEach(policy ->
+                            policy.ineffectiveDenies("role " + role.name(), scope)
+                                    .forEach(found::add));
+        }
+        return found;
+    }
+
+    /// Parses an earlier version for comparison. An invalid one has no users.
+    public static Users parseOrEmpty(String json) {
+        try {
+            return parse(json);
+        } catch (InvalidArgumentException _) {
+            return parse(UsersDocument.EMPTY);
         }
     }
 

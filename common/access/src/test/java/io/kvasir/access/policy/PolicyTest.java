@@ -263,7 +263,7 @@ class PolicyTest {
         "arn:aws:iam::111122223333:user/ann, T, matches nobody",
         "111122223333, T, matches nobody",
         "*, Other/index/*, matches nothing in table T",
-        "*, ${aws:userid}, aws:userid",
+        "*, ${aws:SourceVpc}, aws:SourceVpc",
         "123456789012, T T/index/* T* *,"
     })
     void warnsOfResourcePolicyThatCannotDeny(String principal, String resources, String warning) {
@@ -275,5 +275,26 @@ class PolicyTest {
         assertThat(warnings)
                 .hasSize(warning == null ? 0 : 1)
                 .allMatch(text -> text.contains(warning));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NumericGreaterThan, aws:EpochTime, 1600000000, true",
+        "NumericLessThan, aws:EpochTime, 1600000000, false",
+        "DateGreaterThan, aws:EpochTime, 2030-06-15T11:59:59Z, true",
+        "DateGreaterThan, aws:EpochTime, 2030-06-15T12:00:00Z, false",
+        "StringEquals, aws:PrincipalType, User, true",
+        "StringNotEquals, aws:PrincipalType, User, false",
+        "StringEquals, aws:userid, ann, true",
+        // Earlier releases stored these unchecked, so they must still load.
+        "NumericGreaterThan, aws:EpochTime, soon, false",
+        "DateLessThan, aws:PrincipalType, 2030-01-01, false",
+        "IpAddress, aws:userid, 10.0.0.0/8, false"
+    })
+    void suppliesTheKeysOfEveryAwsRequest(
+            String operator, String key, String value, boolean holds) {
+        String condition = "'%s': {'%s': '%s'}".formatted(operator, key, value);
+
+        expect(ann(allow("*", "*"), deny("*", "T", condition)), (holds ? "-" : "+") + "Scan T");
     }
 }

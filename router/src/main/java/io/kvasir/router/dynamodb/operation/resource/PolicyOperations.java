@@ -10,8 +10,10 @@ import io.kvasir.model.table.ResourcePolicyChange;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.Errors;
+import io.kvasir.router.access.DenyReview;
 import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.RequestGuard;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.access.ResourcePolicyCheck;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
@@ -82,6 +84,23 @@ public record PolicyOperations(Core core, TableArn here) {
         }
     }
 
+    /// @param table the resource's, unless it is new
+    /// @throws DynamoDbException ValidationException if the router would ignore the policy or a
+    ///   Deny
+    public static void requireEnforced(
+            Core core, Call call, Resource resource, Optional<Table> table, ResourcePolicy policy) {
+        try {
+            ResourcePolicyCheck.requireEnforced(
+                    DenyReview.of(call.guard()),
+                    core.emulation().storesPolicies(),
+                    resource,
+                    table,
+                    policy.document());
+        } catch (InvalidArgumentException e) {
+            throw DynamoDbException.validation(String.valueOf(e.getMessage()));
+        }
+    }
+
     private byte[] put(Structure request, Call call) {
         String arn = ResourceArn.requireArn(request, call.operation(), here);
         ResourcePolicy policy =
@@ -89,7 +108,9 @@ public record PolicyOperations(Core core, TableArn here) {
                         request.text("Policy", ""),
                         ResourceArn.streamLabel(arn).isPresent(),
                         core.emulation());
-        return revision(policy(arn, change(request, call, table(arn, call), Optional.of(policy))));
+        Table table = table(arn, call);
+        requireEnforced(core, call, ResourceArn.resource(request), Optional.of(table), policy);
+        return revision(policy(arn, change(request, call, table, Optional.of(policy))));
     }
 
     private byte[] get(Structure request, Call call) {

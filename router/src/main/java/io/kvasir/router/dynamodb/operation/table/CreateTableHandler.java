@@ -93,6 +93,10 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
         Optional<StreamSettings> stream = StreamSpecifications.ofNew(request);
         TableName name = new TableName(request.text("TableName", ""));
         TableSettings settings = settings(request, core.emulation());
+        settings.resourcePolicy()
+                .ifPresent(policy ->
+                        PolicyOperations.requireEnforced(
+                                core, call, Resource.of(name), Optional.empty(), policy));
         Table made =
                 core.awaitTable(
                         call,

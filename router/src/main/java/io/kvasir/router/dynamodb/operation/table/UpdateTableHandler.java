@@ -71,6 +71,16 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                 .anyMatch(update -> update.has("Delete"))) {
             guard.require(Permission.dynamoDb("DeleteTableReplica", AccessRule.table(request)));
         }
+        guard.replicas().requireCreation(AccessRule.table(request), regions(replicas, "Create"));
+        guard.replicas()
+                .requireRemoval(AccessRule.table(request), regions(replicas, "Delete"), false);
+    }
+
+    private static List<String> regions(List<Structure> updates, String kind) {
+        return updates.stream()
+                .flatMap(update -> Stream.ofNullable(update.structure(kind)))
+                .map(action -> action.text("RegionName", ""))
+                .toList();
     }
 
     /// Only deletion protection is a replica's own setting.
