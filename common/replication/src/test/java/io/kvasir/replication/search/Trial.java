@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -79,16 +80,24 @@ final class Trial {
         this.settings = settings(random.nextLong());
     }
 
-    /// How much longer work takes than on an idle machine. Timeouts that a busy machine cannot meet
-    /// would produce nothing but elections.
+    /// How much longer work takes than on two idle cores. Timeouts that a busy machine cannot meet
+    /// produce nothing but elections, whose own load then keeps them going after all faults have
+    /// ended.
     private static double slowdown() {
-        ThreadMXBean clock = ManagementFactory.getThreadMXBean();
         long begun = System.nanoTime();
+        CompletableFuture<Void> other =
+                CompletableFuture.runAsync(Trial::spin, Thread.ofPlatform()::start);
+        spin();
+        other.join();
+        return Math.clamp((System.nanoTime() - begun) / (double) SAMPLE.toNanos(), 1, 4);
+    }
+
+    private static void spin() {
+        ThreadMXBean clock = ManagementFactory.getThreadMXBean();
         long end = clock.getCurrentThreadCpuTime() + SAMPLE.toNanos();
         while (clock.getCurrentThreadCpuTime() < end) {
             Thread.onSpinWait();
         }
-        return Math.clamp((System.nanoTime() - begun) / (double) SAMPLE.toNanos(), 1, 4);
     }
 
     /// Each server gets its own flush limit and retention, so that logs begin at different places.
