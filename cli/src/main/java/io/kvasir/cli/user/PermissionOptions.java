@@ -29,8 +29,8 @@ final class PermissionOptions {
             paramLabel = "TABLE",
             split = ",",
             description =
-                    "Limit a preset other than admin to these tables; a final * matches any suffix. Default: those of the user's current preset, or all.")
-    private List<String> tables = new ArrayList<>();
+                    "Limit a preset other than admin to these tables; a final * matches any suffix. Default: all for a new user or an administrator, else those of its current preset.")
+    private @Nullable List<String> named;
 
     @Option(
             names = "--console",
@@ -51,23 +51,91 @@ final class PermissionOptions {
             description = "A value of aws:PrincipalTag/KEY. Repeatable.")
     private Map<String, String> tags = new LinkedHashMap<>();
 
-    /// Whether a preset for items is attached without naming its tables.
-    boolean omitsTables() {
-        return preset != null && !preset.equals("admin") && tables.isEmpty();
+    private List<String> tables() {
+        if (named != null && named.isEmpty()) {
+            throw new InvalidArgumentException("--table names no table; pass '*' for all");
+        }
+        return named == null ? List.of() : named;
     }
 
     boolean isEmpty() {
         return preset == null
-                && tables.isEmpty()
+                && named == null
                 && console == null
                 && files.isEmpty()
                 && tags.isEmpty();
+    }
+
+    /// Changes a user, who gains no access that the options do not ask for.
+    ///
+    /// @param replaces whether to remove the Deny statements and tags that the options lack
+    /// @return a warning for each policy whose Deny statements were kept or removed
+    List<String> update(String name, ObjectNode user, boolean replaces) {
+        JsonNode current = user.path("policies");
+        if (preset != null
+                && !preset.equals("admin")
+                && named == null
+                && Presets.tables(current).isEmpty()
+                && current.valueStream().noneMatch(Presets.policy("admin", List.of())::equals)) {
+            throw new InvalidArgumentException(
+                    name
+                            + " has no preset whose tables to keep; pass --table, or --table '*' for all");
+        }
+        // A tag can be what a Deny depends on, or an Allow, so neither outcome is a safe default.
+        List<String> dropped =
+                user.path("tags")
+                        .propertyStream()
+                        .map(Map.Entry::getKey)
+                        .filter(tag -> !tags.isEmpty() && !tags.containsKey(tag))
+                        .toList();
+        if (!dropped.isEmpty() && !replaces) {
+            throw new InvalidArgumentException(
+                    "%s also has the tags %s, which policies may depend on; repeat them, or remove them with --replace"
+                            .formatted(name, dropped));
+        }
+        ObjectNode members = members(current);
+        user.setAll(members);
+        return members.get("policies") instanceof ObjectNode next
+                ? keepDenies(current, next, replaces)
+                : List.of();
+    }
+
+    /// A file of a policy's name is a new version of that policy, and replaces all of it.
+    private List<String> keepDenies(JsonNode current, ObjectNode next, boolean replaces) {
+        List<String> warnings = new ArrayList<>();
+        current.forEachEntry((policy, document) -> {
+            List<JsonNode> denies =
+                    StrictJson.oneOrMore(document.path("Statement"), "Statement").stream()
+                            .filter(statement -> statement.path("Effect").asText().equals("Deny"))
+                            .toList();
+            if (denies.isEmpty() || next.valueStream().anyMatch(document::equals)) {
+                return;
+            }
+            if (replaces || files.stream().map(PermissionOptions::name).anyMatch(policy::equals)) {
+                warnings.add("replaced the policy " + policy + ", which had a Deny");
+                return;
+            }
+            String free = policy;
+            while (next.has(free)) {
+                free += "-deny";
+            }
+            ObjectNode kept = next.putObject(free).setAll((ObjectNode) document);
+            kept.putArray("Statement").addAll(denies);
+            warnings.add(
+                    "kept the Deny statements of policy " + policy + "; --replace removes them");
+        });
+        return warnings;
+    }
+
+    private static String name(Path policy) {
+        return String.valueOf(policy.getFileName()).replaceFirst("\\.json$", "");
     }
 
     /// Returns the members of a user that the options set.
     ///
     /// @param current the user's policies so far
     ObjectNode members(JsonNode current) {
+        List<String> tables = tables();
         List<String> own = tables.isEmpty() ? Presets.tables(current) : tables;
         ObjectNode user = JsonNodeFactory.instance.objectNode();
         if (!tables.isEmpty()
@@ -80,7 +148,7 @@ final class PermissionOptions {
             user.withObjectProperty("policies").set(preset, Presets.policy(preset, own));
         }
         for (Path file : files) {
-            String name = String.valueOf(file.getFileName()).replaceFirst("\\.json$", "");
+            String name = name(file);
             String json = StrictJson.within("policy " + file, () -> UsersFile.read(file));
             var _ = Policy.parseIdentity(file.toString(), json);
             if (user.withObjectProperty("policies").replace(name, StrictJson.parse(json)) != null) {
@@ -105,7 +173,7 @@ final class PermissionOptions {
         if (!isWanted || user.path("policies").has("admin")) {
             return;
         }
-        List<String> visible = tables.isEmpty() ? Presets.tables(user.path("policies")) : tables;
+        List<String> visible = named == null ? Presets.tables(user.path("policies")) : named;
         if (visible.isEmpty()) {
             throw new InvalidArgumentException(
                     "--console needs the user's tables; pass --allow or --table, or --table '*' for all");

@@ -48,14 +48,18 @@ final class Presets {
         };
     }
 
-    /// Returns the `--table` values of the preset among a user's policies; empty if there is none.
+    /// Returns the `--table` values of the preset among a user's policies. It is empty if there is
+    /// none, or if a condition has been added, without which the same tables would allow more.
     static List<String> tables(JsonNode policies) {
         return Stream.of("read-write", "stream-consumer", "read-only")
                 .flatMap(preset -> policies.path(preset).path("Statement").valueStream())
                 .filter(statement -> statement.path("Sid").asText().equals("Items"))
+                .filter(statement -> statement.path("Effect").asText().equals("Allow"))
+                .filter(statement -> statement.has("Resource") && !statement.has("Condition"))
                 .flatMap(statement ->
                         StrictJson.texts(statement.path("Resource"), "Resource").stream())
-                .map(arn -> arn.substring(arn.indexOf('/') + 1))
+                .filter(arn -> arn.startsWith(TABLES))
+                .map(arn -> arn.substring(TABLES.length()))
                 .filter(TABLE.asMatchPredicate())
                 .distinct()
                 .toList();

@@ -81,13 +81,13 @@ public final class UserCommand {
 
     @Command(
             name = "update",
-            description = "Replace all policies or all tags of a user. Its keys stay valid.",
+            description = "Replace the policies or the tags of a user. Its keys and its Deny statements stay.",
             mixinStandardHelpOptions = true)
     int update(
             @Mixin UsersOption source,
             @Mixin PermissionOptions permissions,
-            @Parameters(paramLabel = "NAME") String name)
-            throws IOException {
+            @Option(names = "--replace", description = "Also remove the Deny statements and the tags that the other options lack.") boolean replaces,
+            @Parameters(paramLabel = "NAME") String name) throws IOException {
         if (permissions.isEmpty()) {
             throw new InvalidArgumentException(
                     "nothing to change; pass --allow, --policy, --console or --tag");
@@ -99,47 +99,11 @@ public final class UserCommand {
                         name,
                         user -> {
                             warnings.clear();
-                            List<String> tables = Presets.tables(user.path("policies"));
-                            if (permissions.omitsTables() && tables.isEmpty()) {
-                                warnings.add(
-                                        name
-                                                + " now has access to all tables; limit it with --table");
-                            }
-                            ObjectNode members = permissions.members(user.path("policies"));
-                            warnings.addAll(lostRestrictions(name, user, members));
-                            user.setAll(members);
+warnings.addAll(permissions.update(name, user, replaces));
                         });
         warnings.forEach(screen::warn);
         result.named(name).ifPresent(this::warnOfPolicies);
         return 0;
-    }
-
-    /// Describes the changes that may lift a restriction on a user: a replaced policy that had a
-    /// Deny, and a removed tag, on which a Deny may depend.
-    private static List<String> lostRestrictions(String name, JsonNode before, JsonNode changes) {
-        List<String> lost = new ArrayList<>();
-        if (changes.has("policies")) {
-            before.path("policies")
-                    .forEachEntry((policy, document) -> {
-                        if (document.findValuesAsText("Effect").contains("Deny")
-                                && !document.equals(changes.path("policies").get(policy))) {
-                            lost.add(
-                                    "replaced the policy "
-                                            + policy
-                                            + " of "
-                                            + name
-                                            + ", which had a Deny");
-                        }
-                    });
-        }
-        if (changes.has("tags")) {
-            before.path("tags")
-                    .propertyStream()
-                    .map(Map.Entry::getKey)
-                    .filter(tag -> !changes.path("tags").has(tag))
-                    .forEach(tag -> lost.add("removed the tag " + tag + " of " + name));
-        }
-        return lost;
     }
 
     private void warnOfPolicies(User user) {

@@ -2,6 +2,7 @@ package io.kvasir.cli.user;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.cli.Kvasir;
@@ -181,9 +182,11 @@ class UserCommandTest {
                 "add bob --allow all",
                 "add bob --allow admin --table T",
                 "add bob --allow read-only --table *x",
-                "add bob --policy @/absent",
+                "add bob --allow read-only --table ,",
+"add bob --policy @/absent",
                 "add bob --policy @/users.json",
                 "update ann",
+"update ann --allow read-only",
                 "rotate ann --finish",
                 "rotate bob",
                 "remove bob",
@@ -293,7 +296,7 @@ class UserCommandTest {
     }
 
     @Test
-    void warnsWhenARestrictionIsLostOrCannotApply() throws IOException {
+    void warnsWhenARestrictionCannotApply() throws IOException {
         Files.writeString(
                 directory.resolve("vpc.json"),
                 """
@@ -308,8 +311,78 @@ class UserCommandTest {
 
         assertThat(run(0, "add ann --policy @/vpc.json --tag team=red")).contains("aws:SourceVpc");
         assertThat(run(0, "list")).contains("aws:SourceVpc");
-        assertThat(run(0, "update ann --allow read-only --tag site=a"))
-                .contains("all tables", "policy vpc", "tag team");
+        }
+
+    /// The second value is the name of the policy's file.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    "Resource": "arn:aws:dynamodb:*:*:table/Notes" | notes
+                    "Resource": "arn:aws:dynamodb:*:*:table/Notes/index/public" | read-write
+                    "Resource": "arn:aws:dynamodb:eu-west-1:*:table/*" | read-write
+                    "NotResource": "arn:aws:dynamodb:*:*:table/Pay" | read-write
+                    "Resource": "arn:aws:dynamodb:*:*:table/*", "Condition": {"Bool": {"dynamodb:FullTableScan": false}} | read-write
+                    "Resource": "arn:aws:dynamodb:*:*:table/Notes" | admin
+                    """)
+    void updateAsksForTheTablesOfAConfinedUser(String scope, String policy) throws IOException {
+        Files.writeString(
+                directory.resolve(policy + ".json"),
+                """
+                {"Statement": [{"Sid": "Items", "Effect": "Allow", "Action": "dynamodb:*", %s}]}
+                """
+                        .formatted(scope));
+        run(0, "add ann --policy @/" + policy + ".json");
+
+        assertThat(run(2, "update ann --allow read-only")).contains("--table '*'");
+
+        run(0, "update ann --allow read-only --table Notes");
+        run(0, "can ann Scan Notes");
+        run(1, "can ann Scan Pay");
+    }
+
+    @Test
+    void updateDemotesAnAdministratorOnAllTables() {
+        run(0, "add ann --allow admin");
+        run(0, "update ann --allow read-only");
+        run(0, "can ann Scan Pay");
+        run(1, "can ann PutItem Pay");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"guard", "read-only"})
+    void updateKeepsADenyUnlessItIsAskedToRemoveIt(String policy) throws IOException {
+        Files.writeString(
+                directory.resolve(policy + ".json"),
+                """
+                {"Statement": [{"Effect": "Allow", "Action": "*", "Resource": "*"},
+                  {"Effect": "Deny", "Action": "*", "Resource": "arn:aws:dynamodb:*:*:table/Pay"}]}
+                """);
+        Files.writeString(directory.resolve("all.json"), User.ADMIN_POLICY);
+        run(0, "add ann --policy @/" + policy + ".json");
+
+        for (String options : List.of("--allow read-only --table *", "--allow read-only")) {
+            assertThat(run(0, "update ann " + options)).contains("kept the Deny");
+            run(1, "can ann Scan Pay");
+            run(1, "can ann PutItem Notes");
+        }
+        run(0, "update ann --policy @/all.json");
+        run(1, "can ann Scan Pay");
+
+        run(0, "update ann --policy @/all.json --replace");
+        run(0, "can ann Scan Pay");
+    }
+
+    @Test
+    void updateRemovesATagOnlyOnRequest() {
+        run(0, "add ann --allow read-only --tag team=red");
+
+        assertThat(run(2, "update ann --tag site=a")).contains("[team]", "--replace");
+        run(0, "update ann --tag site=a --tag team=blue");
+        run(0, "update ann --tag site=a --replace");
+
+        assertThat(run(0, "list --json")).contains("site").doesNotContain("team");
     }
 
     @Test
