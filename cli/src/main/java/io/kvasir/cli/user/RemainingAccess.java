@@ -113,7 +113,7 @@ final class RemainingAccess {
     }
 
     /// Whether the change removes or replaces a key, or changes a role.
-    private boolean endsCredentials() {
+    boolean endsCredentials() {
         return !beforeFile.path("roles").equals(afterFile.path("roles"))
                 || beforeFile.path("users").propertyStream().anyMatch(this::losesKey);
     }
@@ -125,31 +125,18 @@ final class RemainingAccess {
                 || !user.getValue().path("keys").valueStream().allMatch(keys::contains);
     }
 
-    private boolean hasOtherPolicies(String user) {
-        JsonNode earlier = beforeFile.path("users").path(user).path("policies");
-        return !earlier.isMissingNode()
-                && after.named(user).isPresent()
-                && !earlier.equals(afterFile.path("users").path(user).path("policies"));
-    }
-
-    /// Whether [#tokens] can have anything to report.
-    boolean concernsTokens() {
-        return endsCredentials()
-                || after.all().stream().map(User::name).anyMatch(this::hasOtherPolicies);
-    }
-
     /// Describes the tokens that the change might be expected to revoke, but that are still valid.
     List<String> tokens(MachineList machines) {
         List<JoinTokenStatus> listed = machines.getJoinTokensList();
         long unknown = listed.stream().filter(each -> each.getUser().isEmpty()).count();
         long local = listed.stream().filter(JoinTokenStatus::getLocal).count();
-        long ofUpdated = listed.stream().filter(each -> hasOtherPolicies(each.getUser())).count();
+        
         return Stream.of(
                         valid(unknown, "without a known creator"),
-                        valid(endsCredentials() ? local : 0, "of a machine's local key"),
-                        valid(ofUpdated, "of a user whose policies have changed"),
+                        valid(local, "of a machine's local key"),
+                        
                         Stream.of(JOIN_SECRET)
-                                .filter(_ -> machines.getAcceptsSecret() && endsCredentials()))
+                                .filter(_ -> machines.getAcceptsSecret() ))
                 .flatMap(warnings -> warnings)
                 .toList();
     }

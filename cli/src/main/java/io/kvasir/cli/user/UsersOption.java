@@ -131,8 +131,11 @@ final class UsersOption {
         if (change.getRevokedTokens() > 0) {
             screen.err().println("revoked " + Plural.of(change.getRevokedTokens(), "join token"));
         }
+        if (change.getRevokedJoinSecret()) {
+            screen.warn("revoked the join secret with the user who set it, so a wiped machine cannot return; set a new one with `kvasir machine accept-secret`");
+        }
         try {
-            if (remaining.concernsTokens()) {
+            if (remaining.endsCredentials()) {
                 remaining.tokens(client.admin().machines().list()).forEach(screen::warn);
             }
         } catch (KvasirException e) {

@@ -13,6 +13,7 @@ import io.kvasir.cli.Kvasir;
 import io.kvasir.cli.option.ClientSecurity;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.MachineAdmin;
+import io.kvasir.control.machine.JoinSecret;
 import io.kvasir.control.machine.JoinTokens;
 import io.kvasir.embedded.internal.TrialSettings;
 import io.kvasir.machine.MachineDirectory;
@@ -99,7 +100,7 @@ class MachineAccessIT {
 
         assertThat(run(0, "user remove leaver"))
                 .contains("revoked 1 join token", "still valid: 1 join token of a machine's");
-        assertThat(join(token)).contains("wrong, expired or revoked");
+        assertThat(join("joiner", token)).contains("wrong, expired or revoked");
         awaitAudit("JoinMachine", "\"denial\"", "\"leaver\"", "\"sourceIp\":\"127.0.0.1\"");
 
         addAdministrator("leaver", key);
@@ -108,8 +109,29 @@ class MachineAccessIT {
                 .containsExactly("owner-machine-1");
         // It is admitted, and then cannot store that, so no second machine starts.
         Files.createDirectories(root.resolve("joiner/new-members/obstacle"));
-        join(local);
+        join("joiner", local);
         awaitAudit("JoinMachine", "\"done\"", "owner-machine-1", "machine-2");
+    }
+
+    @Test
+    void aDemotionEndsTheTokenAndTheJoinSecretForGood() throws Exception {
+        AccessKey key = AccessKey.generate();
+        addAdministrator("demoted", key);
+        String secret = run(0, "machine secret").lines().filter(line -> line.startsWith(JoinSecret.PREFIX)).findFirst().orElseThrow();
+        String token;
+        try (KvasirClient demoted =
+                client().tls(directory.authorities()).credentials(key.id(), key.secret()).build()) {
+            token = demoted.admin().machines().createJoinToken(Duration.ofDays(7));
+            demoted.admin().machines().acceptJoinSecret(secret, List.of("127.0.0.1"), false);
+        }
+        assertThat(owner.admin().machines().list().getAcceptsSecret()).isTrue();
+
+        assertThat(run(0, "user update demoted --allow read-only"))
+                .contains("revoked 1 join token", "revoked the join secret");
+        addAdministrator("demoted", key);
+
+        assertThat(owner.admin().machines().list().getAcceptsSecret()).isFalse();
+        assertThat(join("demoted", token)).contains("wrong, expired or revoked");
     }
 
     @Test
@@ -277,9 +299,9 @@ class MachineAccessIT {
     }
 
     /// Returns why a new machine could not start.
-    private static String join(String token) throws Exception {
+    private static String join(String name, String token) throws Exception {
         MachineDirectory joiner =
-                new MachineDirectory(Files.createDirectories(root.resolve("joiner")));
+                new MachineDirectory(Files.createDirectories(root.resolve(name)));
         try (var _ = RunningMachine.start(joiner, JOINER, Optional.of(JoinTokens.parse(token)))) {
             return "it has started";
         } catch (IOException | RuntimeException e) {

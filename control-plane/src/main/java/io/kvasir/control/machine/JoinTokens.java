@@ -48,7 +48,8 @@ public final class JoinTokens {
                     "the token's validity is %s s; it must be from 1 s to %d days"
                             .formatted(Long.toUnsignedString(seconds), VALIDITY_MAX.toDays()));
         }
-        List<StoredRegistry.Token> valid = valid(TokenCreators.withoutEnded(registry, users), now);
+        List<StoredRegistry.Token> valid =
+                valid(TokenCreators.withoutEnded(registry, users, now), now);
         if (valid.size() >= TOKENS_MAX) {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -79,9 +80,9 @@ public final class JoinTokens {
                 .toList();
     }
 
-    /// Lists the valid tokens whose creators still exist.
+    /// Lists the valid tokens whose creators could still create them.
     public static List<JoinTokenStatus> list(Registry registry, Users users, Instant now) {
-        return valid(TokenCreators.withoutEnded(registry, users), now).stream()
+        return valid(TokenCreators.withoutEnded(registry, users, now), now).stream()
                 .map(each ->
                         JoinTokenStatus.newBuilder()
                                 .setId(id(each))
@@ -107,11 +108,11 @@ public final class JoinTokens {
                 .findFirst();
     }
 
-    /// @throws RequestFailedException unless the token is valid, and its creator still exists
+    /// @throws RequestFailedException unless the token is valid, and its creator could create it
     public static void require(Registry registry, ByteString secret, Users users, Instant now) {
         if (find(registry, secret)
                 .filter(valid(registry, now)::contains)
-                .filter(token -> TokenCreators.exists(token.getCreator(), users))
+                .filter(token -> TokenCreators.mayCreate(token.getCreator(), users, now))
                 .isEmpty()) {
             throw new RequestFailedException(
                     ErrorCode.UNAUTHENTICATED,

@@ -2,6 +2,7 @@ package io.kvasir.control.machine;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.control.state.Registry;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.MachineAddresses;
@@ -39,7 +40,11 @@ public final class ListedAdmissions {
                         .filter(each -> !each.equals(secret.fingerprint()))
                         .limit(KEYS_REMEMBERED_MAX - 1)
                         .toList();
-        return withListed(fleet.registry(), next.toBuilder().addAllKeys(earlier).build());
+        ListedMachines.Builder listed = next.toBuilder().addAllKeys(earlier);
+        if (fleet.snapshot().state().level().has(Level.CREATOR_CONTEXTS)) {
+            listed.setCreator(request.getCreator());
+        }
+        return withListed(fleet.registry(), listed.build());
     }
 
     /// Whether a request has the password of the join secret that the cluster accepts.

@@ -181,6 +181,7 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
         return ConfigChange.newBuilder()
                 .setVersion(version)
                 .setRevokedTokens(ended(registry))
+                .setRevokedJoinSecret(deleteEndedSecret(registry))
                 .addAllServers(
                         await(() ->
                                 switch (request.getDocumentCase()) {
@@ -195,24 +196,37 @@ public final class ConfigService extends ConfigStoreGrpc.ConfigStoreImplBase {
     /// Makes sure that the next change of users revives no token; see [TokenCreators].
     private Registry deleteEndedTokens() throws InterruptedException {
         Registry before = state.get().registry();
-        if (before.stored().getTokensCount() == 0) {
-            return before;
-        }
-        Registry next = TokenCreators.withoutEnded(before, holder.orElseThrow().users());
+        Registry next =
+                TokenCreators.withoutEnded(before, holder.orElseThrow().users(), Instant.now());
         if (!next.equals(before)) {
             Calls.run(commands, gate, new Command.ReplaceRegistry(before.version(), next));
         }
         return next;
     }
 
-    /// Counts the unexpired tokens whose creators the current users lack.
+    /// Counts the unexpired tokens that the current users could not create.
     private int ended(Registry registry) {
         return (int)
                 JoinTokens.valid(registry, Instant.now()).stream()
                         .filter(each ->
-                                !TokenCreators.exists(
-                                        each.getCreator(), holder.orElseThrow().users()))
+                                !TokenCreators.mayCreate(
+                                        each.getCreator(),
+                                        holder.orElseThrow().users(),
+                                        Instant.now()))
                         .count();
+    }
+
+    /// Takes an ended join secret from the member list, so that machines stop offering it.
+    private boolean deleteEndedSecret(Registry registry) throws InterruptedException {
+        if (!TokenCreators.hasEndedSecret(registry, holder.orElseThrow().users(), Instant.now())) {
+            return false;
+        }
+        try {
+            var _ = deleteEndedTokens();
+        } catch (RequestFailedException _) {
+            // The change of users is committed, and the leader already rejects the secret.
+        }
+        return true;
     }
 
     /// Rejects a change while a running server has a newer copy of a document than the recovered

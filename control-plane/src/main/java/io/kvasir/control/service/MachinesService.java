@@ -16,6 +16,7 @@ import io.kvasir.control.machine.TokenCreators;
 import io.kvasir.control.reconcile.ClusterTime;
 import io.kvasir.control.state.Command;
 import io.kvasir.control.state.Registry;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.AdmitRequest;
@@ -35,6 +36,7 @@ import io.kvasir.proto.v1.RemoveMachineRequest;
 import io.kvasir.proto.v1.RevokeJoinTokensRequest;
 import io.kvasir.proto.v1.RotateAuthorityRequest;
 import io.kvasir.proto.v1.SetSharedNamesRequest;
+import io.kvasir.proto.v1.TokenCreator;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,18 +107,32 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
     }
 
     private Registry withToken(Fleet now, byte[] secret, CreateJoinTokenRequest request) {
-        // The router may not have received the latest change of users yet.
-        if (!TokenCreators.exists(request.getCreator(), users())) {
-            throw new RequestFailedException(
-                    ErrorCode.UNAUTHENTICATED, "the access key or session has been revoked");
+        requireCurrent(request.getCreator(), now);
+        TokenCreator.Builder creator = request.getCreator().toBuilder();
+        if (!now.snapshot().state().level().has(Level.CREATOR_CONTEXTS)) {
+            creator.clearContext();
         }
         return JoinTokens.adding(
                 now.registry(),
                 users(),
                 secret,
                 request.getValidSeconds(),
-                Optional.of(request.getCreator()),
+                Optional.of(creator.build()),
                 time(now));
+    }
+
+    /// The router may not have received the latest change of users yet.
+    private void requireCurrent(TokenCreator creator, Fleet now) {
+        if (!TokenCreators.mayCreate(creator, users(), bestTime(now))) {
+            throw new RequestFailedException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the access key, session or permission has been revoked");
+        }
+    }
+
+    private boolean acceptsSecret(Fleet now) {
+        return !now.registry().members().getListed().getSecret().isEmpty()
+                && !TokenCreators.hasEndedSecret(now.registry(), users(), bestTime(now));
     }
 
     @Override
@@ -128,7 +144,12 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
     @Override
     public void acceptJoinSecret(
             AcceptJoinSecretRequest request, StreamObserver<MachineList> reply) {
-        respond(reply, now -> ListedAdmissions.accepting(now, request));
+        respond(
+                reply,
+                now -> {
+                    requireCurrent(request.getCreator(), now);
+                    return ListedAdmissions.accepting(now, request);
+                });
     }
 
     @Override
@@ -222,7 +243,9 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
         String signingRequest = request.getSigningRequest();
         Fleet after =
                 change(now -> {
-                    boolean isListed = ListedAdmissions.appliesTo(now.registry(), request);
+                    boolean isListed =
+                            acceptsSecret(now)
+                                    && ListedAdmissions.appliesTo(now.registry(), request);
                     if (!isListed) {
                         JoinTokens.require(now.registry(), request.getSecret(), users(), time(now));
                     }
@@ -347,7 +370,7 @@ public final class MachinesService extends MachinesGrpc.MachinesImplBase {
                         .addAllSharedNames(registry.members().getSharedNamesList())
                         .addAllAuthorities(registry.members().getAuthoritiesList())
                         .addAllListedAddresses(registry.members().getListed().getAddressesList())
-                        .setAcceptsSecret(!registry.members().getListed().getSecret().isEmpty())
+                        .setAcceptsSecret(acceptsSecret(now))
                         .addAllJoinTokens(JoinTokens.list(registry, users(), bestTime(now)));
         list.setTokens(list.getJoinTokensCount());
         for (Machine each : registry.machines()) {

@@ -23,10 +23,16 @@ class TokenCreatorsTest {
     private static final Instant NOW = Instant.parse("2030-06-15T12:00:00Z");
     private static final String FILE =
             """
-            {"users": {"ann": {"keys": [{"id": "ann-1", "secret": "sixteen-characters"}]},
-                       "anonymous": {}},
+            {"users": {"ann": {"keys": [{"id": "ann-1", "secret": "sixteen-characters"}],
+                "policies": {"p": {"Statement": {"Effect": "Allow", "Action": "kvasir:Create*", "Resource": "*",
+                  "Condition": {"IpAddress": {"aws:SourceIp": "10.0.0.0/8"}, "StringLike": {"aws:PrincipalTag/team": "db*"},
+                    "StringEquals": {"aws:PrincipalAccount": "111122223333"},
+                    "DateLessThan": {"aws:CurrentTime": "2030-06-15T13:30:00Z"}}}}},
+                "tags": {"team": "dba"}},
+              "anonymous": {"policies": {"p": {"Statement": {"Effect": "Allow", "Action": "kvasir:*Token", "Resource": "*"}}}}},
              "sessionKeys": ["0123456789abcdef0123456789abcdef"],
-             "roles": {"ops": {"users": ["ann"]}}}
+             "roles": {"ops": {"users": ["ann"],
+               "policies": {"p": {"Statement": {"Effect": "Allow", "Action": "kvasir:*", "Resource": "*"}}}}}}
             """;
 
     private final Users users = Users.parse(FILE);
@@ -46,10 +52,11 @@ class TokenCreatorsTest {
                 List.of(
                         creator("local", "owner-1").setLocal(true),
                         creator("anonymous", ""),
-                        creator("key", "ann-1")
-                                .setSecretHash(
-                                        PinnedKeys.fingerprint(
-                                                "sixteen-characters".getBytes(UTF_8))),
+                        ann("key")
+                                .setContext(
+                                        TokenCreator.Context.newBuilder()
+                                                .setAddress("10.1.1.1")
+                                                .setAccount("111122223333")),
                         creator("session", session.credentials().accessKeyId())
                                 .setSessionClaims(session.claims())
                                 .setSessionExpiresMs(session.expiry().toEpochMilli()))) {
@@ -57,6 +64,11 @@ class TokenCreatorsTest {
             all = JoinTokens.adding(all, users, secret, 7200, Optional.of(each.build()), NOW);
         }
         return all;
+    }
+
+    private static TokenCreator.Builder ann(String label) {
+        return creator(label, "ann-1")
+                .setSecretHash(PinnedKeys.fingerprint("sixteen-characters".getBytes(UTF_8)));
     }
 
     private static TokenCreator.Builder creator(String label, String key) {
@@ -78,7 +90,12 @@ class TokenCreatorsTest {
         "sixteen-, another-new-, old local anonymous session",
         "'[\"ann\"]', '[\"bob\"]', old local anonymous key",
         "0123456789abcdef, fedcba9876543210, old local anonymous key",
-        "anonymous, bob, old local key session"
+        "anonymous, bob, old local key session",
+        "kvasir:Create*, dynamodb:*, old local anonymous session",
+        "10.0.0.0/8, 192.0.2.0/24, old local anonymous session",
+        "dba, sales, old local anonymous session",
+        "'kvasir:*\"', 'dynamodb:*\"', old local anonymous key",
+        "kvasir:*Token, kvasir:ViewConsole, old local key session"
     })
     void endsWithItsCreator(String from, String to, String remaining) {
         assertThat(valid(FILE.replace(from, to), NOW)).isEqualTo(remaining);
@@ -87,5 +104,27 @@ class TokenCreatorsTest {
     @Test
     void expiresWithItsSession() {
         assertThat(valid(FILE, NOW.plusSeconds(3600))).isEqualTo("old local anonymous key");
+    }
+
+    @Test
+    void endsWithATemporaryPermission() {
+        assertThat(valid(FILE, NOW.plusSeconds(5400))).isEqualTo("old local anonymous");
+    }
+
+    /// Its creator has no context, as below level 12, so conditions on that do not end it.
+    @ParameterizedTest
+    @CsvSource({"nothing, nothing, secret", "kvasir:Create*, dynamodb:*, ''", "ann-1, ann-2, ''"})
+    void theJoinSecretEndsLikeAToken(String from, String to, String remaining) {
+        Registry listed =
+                registry.changed(next ->
+                        next.getMembersBuilder()
+                                .getListedBuilder()
+                                .setSecret("secret")
+                                .setCreator(ann("ann")));
+
+        Registry rest =
+                TokenCreators.withoutEnded(listed, Users.parse(FILE.replace(from, to)), NOW);
+
+        assertThat(rest.members().getListed().getSecret()).isEqualTo(remaining);
     }
 }

@@ -49,13 +49,15 @@ public record RegionAccess(AccessControl control, Set<String> localKeys) {
         return new User(new Identity("region/" + region, Map.of(), List.of(REPLICATE)), List.of());
     }
 
-    /// Grants the creation of a token, and returns one that depends on the caller's access key.
+    /// Grants the creation of a token, and returns one that depends on the caller's access key, and
+    /// expires with its session, if any.
     public Token.Builder tokenOf(Caller caller) {
         RequestGuard guard = (RequestGuard) caller.guard();
         guard.require(CREATE_TOKEN);
         BulkOwner creator = guard.owner();
         return Token.newBuilder()
                 .setCreator(creator)
+.setExpiresMs(guard.tokenCreator().getSessionExpiresMs())
                 .setByLocalKey(localKeys.contains(creator.getAccessKeyId()))
                 .setKeyHash(keyHash(creator));
     }

@@ -150,9 +150,14 @@ public final class RequestGuard implements Guard {
     }
 
     /// Returns the caller as a join token records it. The control plane uses that to end the token
-    /// when the caller's credentials end.
+    /// when the caller could no longer create it.
     public TokenCreator tokenCreator() {
         var creator = TokenCreator.newBuilder().setUser(userName()).setAccessKeyId(accessKeyId);
+        creator.getContextBuilder()
+                .setAddress(origin.peer().address())
+                .setSecure(origin.peer().isSecure())
+                .setRegion(account.region())
+                .setAccount(account.id());
         if (session.isPresent()) {
             creator.setSessionClaims(session.get().claims())
                     .setSessionExpiresMs(session.get().expiry().toEpochMilli());

@@ -2,7 +2,6 @@ package io.kvasir.router.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.TokenCreator;
 import io.kvasir.router.access.RequestGuard;
@@ -10,7 +9,7 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 
 /// The kvasir.v1.Machines service, which forwards all calls to the control plane's leader. It adds
-/// the caller to a request for a join token.
+/// the caller to a request that creates a join token or sets the join secret.
 public record MachinesProxy(RoutingCore core, CallDispatcher dispatcher)
         implements BindableService {
     @Override
@@ -18,19 +17,26 @@ public record MachinesProxy(RoutingCore core, CallDispatcher dispatcher)
         ServiceMethods methods =
                 new ServiceMethods(MachinesGrpc.getServiceDescriptor(), dispatcher);
         var create = MachinesGrpc.getCreateJoinTokenMethod();
+        var accept = MachinesGrpc.getAcceptJoinSecretMethod();
         MachinesGrpc.getServiceDescriptor().getMethods().stream()
-                .filter(each -> !each.equals(create))
+                .filter(each -> !each.equals(create) && !each.equals(accept))
                 .forEach(each -> methods.forwarded(each, core));
-        return methods.forwarded(create, core, MachinesProxy::withCreator).build();
+        return methods.forwarded(
+                        create,
+                        core,
+                        (request, caller) ->
+                                request.toBuilder().setCreator(creator(caller)).build())
+                .forwarded(
+                        accept,
+                        core,
+                        (request, caller) ->
+                                request.toBuilder().setCreator(creator(caller)).build())
+                .build();
     }
 
-    private static CreateJoinTokenRequest withCreator(
-            CreateJoinTokenRequest request, Caller caller) {
-        return request.toBuilder()
-                .setCreator(
-                        caller.guard() instanceof RequestGuard guard
-                                ? guard.tokenCreator()
-                                : TokenCreator.getDefaultInstance())
-                .build();
+    private static TokenCreator creator(Caller caller) {
+        return caller.guard() instanceof RequestGuard guard
+                ? guard.tokenCreator()
+                : TokenCreator.getDefaultInstance();
     }
 }

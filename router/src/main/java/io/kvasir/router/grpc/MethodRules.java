@@ -441,9 +441,10 @@ final class MethodRules {
         once(MachinesGrpc.getListMachinesMethod(), _ -> describe);
         // A join secret admits machines as a join token does, so it needs the same action. With an
         // action of its own, it would bypass policies that deny CreateJoinToken.
-        once(
+        add(
                 MachinesGrpc.getAcceptJoinSecretMethod(),
-                _ -> Permission.kvasir("CreateJoinToken", Resource.ACCOUNT));
+                Check.ONCE_AND_ITEMS,
+                _ -> List.of(Permission.kvasir("CreateJoinToken", Resource.ACCOUNT)));
         once(
                 MachinesGrpc.getChangeSharedNamesMethod(),
                 _ -> Permission.kvasir("SetSharedNames", Resource.ACCOUNT));

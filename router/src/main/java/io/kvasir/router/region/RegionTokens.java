@@ -24,7 +24,7 @@ final class RegionTokens {
 
     private RegionTokens() {}
 
-    /// The book with a new token, and without the expired ones.
+    /// The book with a new token, and without the expired ones. An earlier expiry of `token` stays.
     static LinkBook adding(LinkBook book, Token.Builder token, long seconds, Instant now) {
         if (seconds < 1 || seconds > VALIDITY_MAX.toSeconds()) {
             throw new InvalidArgumentException(
@@ -39,10 +39,11 @@ final class RegionTokens {
                             + TOKENS_MAX
                             + " valid tokens; run `kvasir region revoke-tokens`");
         }
-        tokens.add(
-                token.setCreatedMs(now.toEpochMilli())
-                        .setExpiresMs(now.plusSeconds(seconds).toEpochMilli())
-                        .build());
+        long end = now.plusSeconds(seconds).toEpochMilli();
+        if (token.getExpiresMs() == 0 || token.getExpiresMs() > end) {
+            token.setExpiresMs(end);
+        }
+        tokens.add(token.setCreatedMs(now.toEpochMilli()).build());
         return book.withTokens(tokens);
     }
 

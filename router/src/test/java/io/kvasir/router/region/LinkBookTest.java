@@ -112,6 +112,15 @@ class LinkBookTest {
     }
 
     @Test
+    void aTokenExpiresWithItsSession() {
+        var token = StoredLinks.Token.newBuilder().setExpiresMs(NOW.plusSeconds(60).toEpochMilli());
+        LinkBook book = RegionTokens.adding(us, token, 3600, NOW);
+
+        assertThat(RegionTokens.valid(book, NOW.plusSeconds(59))).hasSize(1);
+        assertThat(RegionTokens.valid(book, NOW.plusSeconds(60))).isEmpty();
+    }
+
+    @Test
     void noticesACardThatItsOwnCannotReplace() {
         RegionCard own = us.card(link(us));
         RegionCard.Builder forged = own.toBuilder().addRouters(RegionCard.Router.newBuilder());
