@@ -34,10 +34,17 @@ public final class RegionAdmin {
     ///
     /// @param validity from 1 second to 7 days
     public String createToken(Duration validity) {
+        return createToken(validity, "");
+    }
+
+    /// Creates a token for one region. Only such a token links a region that was unlinked by force,
+    /// or that tables still list, and so gives it those tables again.
+    public String createToken(Duration validity, String region) {
         return calls.call(
                         LinkedRegionsGrpc.getCreateRegionTokenMethod(),
                         CreateRegionTokenRequest.newBuilder()
                                 .setValidSeconds(validity.toSeconds())
+                                .setRegion(region)
                                 .build())
                 .getToken();
     }
@@ -51,9 +58,15 @@ public final class RegionAdmin {
 
     /// Links this cluster and the one that made the token, and returns that one's region.
     public String link(String token) {
+        return link(token, "");
+    }
+
+    /// Links this cluster only if the token is from this region, which may be one that was unlinked
+    /// by force, or that tables still list.
+    public String link(String token, String region) {
         return calls.call(
                         LinkedRegionsGrpc.getLinkRegionMethod(),
-                        LinkRegionRequest.newBuilder().setToken(token).build())
+                        LinkRegionRequest.newBuilder().setToken(token).setRegion(region).build())
                 .getRegion();
     }
 

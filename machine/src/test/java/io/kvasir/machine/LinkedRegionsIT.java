@@ -210,10 +210,14 @@ class LinkedRegionsIT {
         rejects(() -> us.regions().link(early), "us-east-1 already has a link");
         assertThat(us.regions().unlink(EU, true).getTables()).isEqualTo(1);
         us.client.put(PutItem.into(TABLE, Item.of("id", AttributeValue.of(++items))));
-        rejects(() -> us.regions().link(early), "eu-west-1 already has a link");
+        rejects(() -> us.regions().link(early, EU), "eu-west-1 already has a link");
         assertThat(eu.regions().unlink(US, true).getRemoved()).isTrue();
-        rejects(() -> us.regions().link(early), INVALID);
-        us.regions().link(eu.regions().createToken(HOUR));
+        rejects(() -> us.regions().link(early, EU), INVALID);
+        String forAny = eu.regions().createToken(HOUR);
+        rejects(() -> us.regions().link(forAny), "`kvasir region link --region eu-west-1`");
+        rejects(() -> us.regions().link(forAny, AP), "is from region eu-west-1");
+        rejects(() -> us.regions().link(forAny, EU), "`kvasir region token --region us-east-1`");
+        us.regions().link(eu.regions().createToken(HOUR, US), EU);
         replicates(us, eu);
     }
 

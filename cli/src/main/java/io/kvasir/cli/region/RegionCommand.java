@@ -64,12 +64,19 @@ public final class RegionCommand {
                             paramLabel = "DURATION",
                             defaultValue = "1h",
                             description = "From 1s to 168h (default: 1h).")
-                    String validFor) {
+                    String validFor,
+            @Option(
+                            names = "--region",
+                            paramLabel = "REGION",
+                            defaultValue = "",
+                            description =
+                                    "Link only this region. Required for one that was unlinked by force.")
+                    String region) {
         Duration validity =
                 Settings.load(Optional.empty(), Map.of(), Map.of("valid-for", validFor))
                         .duration("valid-for", Duration.ZERO);
         try (KvasirClient client = connection.open()) {
-            screen.out().println(client.admin().regions().createToken(validity));
+            screen.out().println(client.admin().regions().createToken(validity, region));
         }
     }
 
@@ -100,6 +107,13 @@ public final class RegionCommand {
                             paramLabel = "FILE",
                             description = "A file with the output of `kvasir region token`.")
                     @Nullable Path file,
+            @Option(
+                            names = "--region",
+                            paramLabel = "REGION",
+                            defaultValue = "",
+                            description =
+                                    "The region that the token must be from. Required for one that was unlinked by force.")
+                    String expected,
             // Without it, the error for an unexpected argument would repeat the token.
             @Parameters(arity = "0..*", hidden = true) @Nullable List<String> arguments)
             throws IOException {
@@ -111,7 +125,7 @@ public final class RegionCommand {
         String token = token(file);
         try (KvasirClient client = connection.open()) {
             RegionAdmin regions = client.admin().regions();
-            String region = regions.link(token);
+            String region = regions.link(token, expected);
             Polling.until(() -> problem(regions, region).isEmpty(), POLL, CONTACT_MAX);
             String problem = problem(regions, region);
             if (!problem.isEmpty()) {

@@ -57,7 +57,7 @@ public record RegionAccess(AccessControl control, Set<String> localKeys) {
         BulkOwner creator = guard.owner();
         return Token.newBuilder()
                 .setCreator(creator)
-.setExpiresMs(guard.tokenCreator().getSessionExpiresMs())
+                .setExpiresMs(guard.tokenCreator().getSessionExpiresMs())
                 .setByLocalKey(localKeys.contains(creator.getAccessKeyId()))
                 .setKeyHash(keyHash(creator));
     }
@@ -114,6 +114,6 @@ public record RegionAccess(AccessControl control, Set<String> localKeys) {
                 new Origin("grpc", REDEEM, source), "", ErrorCode.UNAUTHENTICATED.name());
         return new RequestFailedException(
                 ErrorCode.PRECONDITION_FAILED,
-                "the token is wrong, used, expired or revoked; create another with `kvasir region token`");
+                "the token is wrong, used, expired or revoked, or is for another region; create another with `kvasir region token`");
     }
 }

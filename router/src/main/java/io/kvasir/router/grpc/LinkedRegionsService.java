@@ -25,7 +25,9 @@ public record LinkedRegionsService(Optional<RegionLinker> linker, CallDispatcher
                                         .setToken(
                                                 enabled()
                                                         .createToken(
-                                                                request.getValidSeconds(), caller))
+                                                                request.getValidSeconds(),
+                                                                request.getRegion(),
+                                                                caller))
                                         .build())
                 .blocking(
                         LinkedRegionsGrpc.getRevokeRegionTokensMethod(),
@@ -37,7 +39,11 @@ public record LinkedRegionsService(Optional<RegionLinker> linker, CallDispatcher
                         LinkedRegionsGrpc.getLinkRegionMethod(),
                         (request, _) ->
                                 LinkRegionResponse.newBuilder()
-                                        .setRegion(enabled().link(request.getToken()))
+                                        .setRegion(
+                                                enabled()
+                                                        .link(
+                                                                request.getToken(),
+                                                                request.getRegion()))
                                         .build())
                 .blocking(
                         LinkedRegionsGrpc.getUnlinkRegionMethod(),

@@ -1,6 +1,7 @@
 package io.kvasir.router.region;
 
 import com.google.protobuf.ByteString;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.Machine;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A cluster's links to other regions, and the rules for changing them (decision 60). It has no
 /// effects.
@@ -34,7 +36,8 @@ import java.util.function.Supplier;
 /// - No two links have the same region, and none has this cluster's.
 /// - A cluster switches to a secret only after the other side has stored its hash.
 /// - A token never replaces a link. Its holder can claim any name and cluster id, and would get the
-///   tables that this cluster shares with that region.
+///   tables that this cluster shares with that region. For the same reason, a region that was
+///   unlinked by force, or that tables still list, is linked only if an operator here names it.
 ///
 /// Example: `eu` removes a machine. Its card no longer has that key, and counts one removal more.
 /// It makes a second secret, and `us` stores the card. `eu` then switches, and its next card drops
@@ -44,6 +47,8 @@ record LinkBook(StoredLinks stored) {
 
     /// A table has at most 16 replicas.
     private static final int LINKS_MAX = 15;
+
+    private static final int LOCKED_OUT_MAX = 100;
 
     RegionCard own() {
         return stored.getOwn();
@@ -240,9 +245,18 @@ record LinkBook(StoredLinks stored) {
         return withLinks(links().stream().filter(each -> !region(each).equals(region)).toList());
     }
 
-    /// Also revokes the tokens, because the region may have one, and its name is now free.
-    LinkBook lockingOut(String region) {
-        return without(region).withTokens(List.of());
+    /// Also revokes the tokens, because the region may have one.
+    LinkBook lockingOut(String region, Level level) {
+        StoredLinks.Builder next = without(region).stored.toBuilder().clearTokens();
+        if (level.has(Level.LOCKED_OUT_REGIONS)) {
+            next.clearLockedOut()
+                    .addAllLockedOut(
+                            Stream.concat(Stream.of(region), stored.getLockedOutList().stream())
+                                    .distinct()
+                                    .limit(LOCKED_OUT_MAX)
+                                    .toList());
+        }
+        return new LinkBook(next.build());
     }
 
     LinkBook withoutTokens(Predicate<StoredLinks.Token> ended) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Deadline;
 import io.kvasir.jobs.region.Region;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.MachineAddresses;
@@ -35,6 +36,7 @@ public final class LinkStore {
     private final ControlPlaneClient controlPlane;
     private final InstantSource clock;
     private volatile LinkBook copy;
+    private volatile Level level = Level.MINIMUM;
     private volatile MemberList members = MemberList.getDefaultInstance();
 
     /// The router.
@@ -157,7 +159,13 @@ public final class LinkStore {
                                 Deadline.after(Region.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
         MemberList current = update.hasMembers() ? update.getMembers() : known;
         members = current;
+        level = Level.ofWire(update.getLevel());
         return book.refreshed(self.region, current, router(current));
+    }
+
+    /// The cluster's level as of the last [#refreshed].
+    Level level() {
+        return level;
     }
 
     /// This router as of the last [#refreshed]; empty if its machine was removed.

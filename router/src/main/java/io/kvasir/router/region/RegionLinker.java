@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.kvasir.jobs.region.GlobalTables;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.internal.v1.DropLinkRequest;
@@ -68,10 +69,14 @@ public final class RegionLinker implements AutoCloseable {
         check.addAllBrokenLinks(cards.broken());
     }
 
-    public String createToken(long validSeconds, Caller caller) {
+    /// @param region the only one that the token links; may be empty
+    public String createToken(long validSeconds, String region, Caller caller) {
+        if (!region.isEmpty()) {
+            RegionCards.requireName(region);
+        }
         requireFinalName();
         String secret = LinkCredentials.newSecret();
-        Token.Builder token = access.tokenOf(caller).setHash(LinkCredentials.hash(secret));
+        Token.Builder token = access.tokenOf(caller).setHash(RegionTokens.hash(secret, region));
         LinkBook book =
                 store.edit(each -> RegionTokens.adding(each, token, validSeconds, store.now()));
         return RegionTokens.text(
@@ -95,15 +100,26 @@ public final class RegionLinker implements AutoCloseable {
 
     /// Presents a token to the cluster that made it.
     ///
+    /// @param expected the region that the operator has named; may be empty
     /// @return that cluster's region
-    public String link(String text) {
+    public String link(String text, String expected) {
         RegionToken token = RegionTokens.parse(text);
         requireFinalName();
         RegionCard contacts = token.getCard();
         String region = contacts.getRegion();
+        LinkBook.require(
+                expected.isEmpty() || expected.equals(region),
+                "the token is from region %s, not %s".formatted(region, ErrorText.value(expected)));
         ByteString hash = LinkCredentials.hash(token.getSecret());
         String fresh = LinkCredentials.newSecret();
-        LinkBook book = store.edit(each -> each.offering(contacts, hash, fresh));
+        LinkBook book =
+                store.edit(each -> {
+                    LinkBook next = each.offering(contacts, hash, fresh);
+                    if (expected.isEmpty() && !next.equals(each)) {
+                        requireNoPast(each, region, "link");
+                    }
+                    return next;
+                });
         Link link = book.link(region).orElseThrow();
         if (!LinkBook.isPending(link)) {
             return region;
@@ -131,6 +147,16 @@ public final class RegionLinker implements AutoCloseable {
                     return each.informed(peer, List.of());
                 });
         return region;
+    }
+
+    /// Rejects a region that no operator here has named, if the name would restore earlier access.
+    ///
+    /// @param command the one with which the operator can name it
+    private void requireNoPast(LinkBook book, String region, String command) {
+        LinkBook.require(
+                !book.stored().getLockedOutList().contains(region) && replicated(region).isEmpty(),
+                "%s has unlinked %s, or has tables that a link would share with it again. To allow that, run `kvasir region %s --region %2$s` in %1$s"
+                        .formatted(store.region(), region, command));
     }
 
     /// @param isFirst whether no earlier command can have presented this card
@@ -170,11 +196,18 @@ public final class RegionLinker implements AutoCloseable {
 
     /// Serves the cluster that presents a token, and returns this cluster's card.
     RegionCard redeem(RedeemRegionTokenRequest request, RemoteEnd source) {
-        ByteString hash = LinkCredentials.hash(request.getSecret());
         RegionCard peer = RegionCards.checked(request.getCard());
+        // A secret with a suffix would make a token for one region pass as a token for any.
+        if (!LinkCredentials.isSecret(request.getSecret())) {
+            throw access.rejectToken(source);
+        }
         // Check the token against this router's copy first, so that a caller without a valid one
         // causes no call to the control plane.
         LinkBook copy = store.copy();
+        ByteString named = RegionTokens.hash(request.getSecret(), peer.getRegion());
+        boolean isNamed =
+                unused(copy, named).isPresent() || redeemed(copy, named, peer).isPresent();
+        ByteString hash = isNamed ? named : RegionTokens.hash(request.getSecret(), "");
         Optional<Link> earlier = redeemed(copy, hash, peer);
         if (earlier.isPresent()) {
             return copy.card(earlier.get());
@@ -195,7 +228,11 @@ public final class RegionLinker implements AutoCloseable {
                                 if (unused(each, hash).isEmpty()) {
                                     throw access.rejectToken(source);
                                 }
-                                return each.linked(peer, hash, secret);
+                                LinkBook next = each.linked(peer, hash, secret);
+                                if (!isNamed) {
+                                    requireNoPast(each, peer.getRegion(), "token");
+                                }
+                                return next;
                             });
                         });
         return book.card(book.link(peer.getRegion()).orElseThrow());
@@ -222,8 +259,8 @@ public final class RegionLinker implements AutoCloseable {
         Link link = current.link(region).orElse(null);
         if (link == null) {
             // The region may have dropped the link itself, and can still return with a token.
-            if (force && current.stored().getTokensCount() > 0) {
-                var _ = store.edit(book -> book.lockingOut(region));
+            if (force) {
+                var _ = store.edit(book -> book.lockingOut(region, store.level()));
             }
             return response.build();
         }
@@ -233,7 +270,9 @@ public final class RegionLinker implements AutoCloseable {
         // Remove the link before notifying the other region. One that is removed by force may be
         // hostile, and must not be able to delay its removal.
         if (force || LinkBook.isPending(link)) {
-            var _ = store.edit(book -> force ? book.lockingOut(region) : book.without(region));
+            var _ =
+                    store.edit(book ->
+                            force ? book.lockingOut(region, store.level()) : book.without(region));
             return response.setRemoved(true).setRemoteProblem(tell(link).orElse("")).build();
         }
         Optional<String> problem = tell(link);

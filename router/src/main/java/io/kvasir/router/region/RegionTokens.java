@@ -1,5 +1,6 @@
 package io.kvasir.router.region;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -45,6 +46,14 @@ final class RegionTokens {
         }
         tokens.add(token.setCreatedMs(now.toEpochMilli()).build());
         return book.withTokens(tokens);
+    }
+
+    /// The stored hash of a token. It covers the region, so no router accepts the token from
+    /// another one.
+    ///
+    /// @param region empty for a token that names none
+    static ByteString hash(String secret, String region) {
+        return LinkCredentials.hash(region.isEmpty() ? secret : secret + "/" + region);
     }
 
     static List<Token> valid(LinkBook book, Instant now) {

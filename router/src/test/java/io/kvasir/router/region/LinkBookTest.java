@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.MemberList;
 import io.kvasir.proto.internal.v1.RegionCard;
 import io.kvasir.proto.internal.v1.StoredLinks;
@@ -107,8 +108,8 @@ class LinkBookTest {
     @Test
     void aRegionThatIsLockedOutCannotReturnWithAnEarlierToken() {
         LinkBook book = RegionTokens.adding(us, StoredLinks.Token.newBuilder(), 3600, NOW);
-        assertThat(admits(book.lockingOut("eu"), "first")).isFalse();
-        assertThat(RegionTokens.valid(book.lockingOut("eu"), NOW)).isEmpty();
+        assertThat(admits(book.lockingOut("eu", Level.MINIMUM), "first")).isFalse();
+        assertThat(RegionTokens.valid(book.lockingOut("eu", Level.MINIMUM), NOW)).isEmpty();
     }
 
     @Test

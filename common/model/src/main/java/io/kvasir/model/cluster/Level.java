@@ -30,6 +30,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The registry stores the creator of the join secret, and the context of creators' requests.
     public static final Level CREATOR_CONTEXTS = REVERTED_DISKS;
 
+    /// The links to other regions store the names of those that were unlinked by force.
+    public static final Level LOCKED_OUT_REGIONS = REVERTED_DISKS;
+
     /// The level of the previous release. Below it, a cluster opens its data and repairs its
     /// replicas, but evaluates no request. So only replays need to check for a level up to this
     /// one. After a release, raise it to that release's level, and delete the checks up to there.
