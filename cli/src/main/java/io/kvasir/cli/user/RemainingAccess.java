@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /// The warnings about access that outlives a change of users.
 ///
-/// Roles and policies name a user by its name alone. They stay when the user is removed, and apply
-/// to the next user of that name, who may be another person.
+/// Roles and policies name a user by its name alone, and the next user of that name may be another
+/// person. [io.kvasir.access.user.Namesakes] keeps that user from gaining access unnoticed.
 final class RemainingAccess {
     private static final int PLACES_SHOWN_MAX = 10;
     private static final String JOIN_SECRET =
@@ -130,13 +130,11 @@ final class RemainingAccess {
         List<JoinTokenStatus> listed = machines.getJoinTokensList();
         long unknown = listed.stream().filter(each -> each.getUser().isEmpty()).count();
         long local = listed.stream().filter(JoinTokenStatus::getLocal).count();
-        
+
         return Stream.of(
                         valid(unknown, "without a known creator"),
                         valid(local, "of a machine's local key"),
-                        
-                        Stream.of(JOIN_SECRET)
-                                .filter(_ -> machines.getAcceptsSecret() ))
+                        Stream.of(JOIN_SECRET).filter(_ -> machines.getAcceptsSecret()))
                 .flatMap(warnings -> warnings)
                 .toList();
     }

@@ -8,6 +8,7 @@ import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Role;
 import io.kvasir.access.user.AccessKey;
+import io.kvasir.access.user.Namesakes;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
@@ -19,11 +20,11 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.PutUsersRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -39,6 +40,9 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = CanCommand.class)
 public final class UserCommand {
+    private static final String INHERIT =
+            "Let a new user have the access that existing roles and resource policies give to its name.";
+
     private final Screen screen;
 
     public UserCommand(Screen screen) {
@@ -55,6 +59,7 @@ public final class UserCommand {
     int add(
             @Mixin UsersOption source,
             @Mixin PermissionOptions permissions,
+            @Option(names = "--inherit", description = INHERIT) boolean inherits,
             @Parameters(paramLabel = "NAME") String name)
             throws Exception {
         ObjectNode user = JsonNodeFactory.instance.objectNode();
@@ -63,15 +68,15 @@ public final class UserCommand {
         }
         user.setAll(permissions.members(user.path("policies")));
         Consumer<ObjectNode> add =
-                users -> {
-                    if (users.replace(name, user) != null) {
+                root -> {
+                    if (root.withObjectProperty("users").replace(name, user) != null) {
                         throw new InvalidArgumentException(
                                 "user '"
                                         + name
                                         + "' exists already; change it with `kvasir user update`");
                     }
                 };
-        Users result = printing(user.path("keys"), () -> source.edit(screen, add));
+        Users result = printing(user.path("keys"), () -> source.edit(screen, inherits, add));
         if (!user.has("policies")) {
             screen.warn(name + " has no policy; attach one with `kvasir user update`");
         }
@@ -81,13 +86,19 @@ public final class UserCommand {
 
     @Command(
             name = "update",
-            description = "Replace the policies or the tags of a user. Its keys and its Deny statements stay.",
+            description =
+                    "Replace the policies or the tags of a user. Its keys and its Deny statements stay.",
             mixinStandardHelpOptions = true)
     int update(
             @Mixin UsersOption source,
             @Mixin PermissionOptions permissions,
-            @Option(names = "--replace", description = "Also remove the Deny statements and the tags that the other options lack.") boolean replaces,
-            @Parameters(paramLabel = "NAME") String name) throws IOException {
+            @Option(
+                            names = "--replace",
+                            description =
+                                    "Also remove the Deny statements and the tags that the other options lack.")
+                    boolean replaces,
+            @Parameters(paramLabel = "NAME") String name)
+            throws IOException {
         if (permissions.isEmpty()) {
             throw new InvalidArgumentException(
                     "nothing to change; pass --allow, --policy, --console or --tag");
@@ -99,7 +110,7 @@ public final class UserCommand {
                         name,
                         user -> {
                             warnings.clear();
-warnings.addAll(permissions.update(name, user, replaces));
+                            warnings.addAll(permissions.update(name, user, replaces));
                         });
         warnings.forEach(screen::warn);
         result.named(name).ifPresent(this::warnOfPolicies);
@@ -165,17 +176,23 @@ warnings.addAll(permissions.update(name, user, replaces));
 
     @Command(
             name = "remove",
-            description = "Remove a user, its access keys and the join tokens that they created.",
+            description =
+                    "Remove a user with its access keys and join tokens, and take it from all roles.",
             mixinStandardHelpOptions = true)
     int remove(@Mixin UsersOption source, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
+        List<String> roles = new ArrayList<>();
         source.edit(
                 screen,
-                users -> {
-                    if (users.remove(name) == null) {
+                false,
+                root -> {
+                    if (root.withObjectProperty("users").remove(name) == null) {
                         throw UsersOption.unknown(name);
                     }
+                    roles.clear();
+                    roles.addAll(Namesakes.leaveRoles(root, name));
                 });
+        roles.forEach(role -> screen.err().println("removed " + name + " from role " + role));
         return 0;
     }
 
@@ -190,14 +207,17 @@ warnings.addAll(permissions.update(name, user, replaces));
             @Option(
                             names = "--replace",
                             description = "Also remove everything that the file lacks.")
-                    boolean replaces) {
+                    boolean replaces,
+            @Option(names = "--inherit", description = INHERIT) boolean inherits) {
         var _ = new UsersFileEditor(file).read();
         ObjectNode added = UsersDocument.parse(UsersFile.read(file));
         Users result =
                 UsersOption.editCluster(
                         screen,
                         connection,
-                        replaces,
+                        PutUsersRequest.newBuilder()
+                                .setDiscardCopies(replaces)
+                                .setInherit(inherits),
                         root -> {
                             List<String> shared =
                                     UsersDocument.addAll(replaces ? root.removeAll() : root, added);

@@ -3,6 +3,7 @@ package io.kvasir.cli.user;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.user.Namesakes;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
 import io.kvasir.cli.option.Connection;
@@ -63,8 +64,9 @@ final class UsersOption {
     Users editUser(Screen screen, String name, Consumer<ObjectNode> change) throws IOException {
         return edit(
                 screen,
-                users -> {
-                    if (!(users.get(name) instanceof ObjectNode user)) {
+                false,
+                root -> {
+                    if (!(root.path("users").get(name) instanceof ObjectNode user)) {
                         throw unknown(name);
                     }
                     change.accept(user);
@@ -73,12 +75,12 @@ final class UsersOption {
 
     /// Returns the result.
     ///
-    /// @param changeOfUsers may be called again after a concurrent change
-    Users edit(Screen screen, Consumer<ObjectNode> changeOfUsers) throws IOException {
-        Consumer<ObjectNode> change =
-                root -> changeOfUsers.accept(root.withObjectProperty("users"));
+    /// @param inherits whether a new user may get the access that its name already has
+    /// @param change edits the root of a users file; may be called again after a concurrent change
+    Users edit(Screen screen, boolean inherits, Consumer<ObjectNode> change) throws IOException {
         if (file == null) {
-            return editCluster(screen, connection, false, change);
+            return editCluster(
+                    screen, connection, PutUsersRequest.newBuilder().setInherit(inherits), change);
         }
         ObjectNode before = JsonNodeFactory.instance.objectNode();
         ObjectNode after = JsonNodeFactory.instance.objectNode();
@@ -87,26 +89,28 @@ final class UsersOption {
                     before.setAll(root.deepCopy());
                     change.accept(root);
                     after.setAll(root);
+                    if (!inherits) {
+                        Namesakes.requireNoHeir(before, after, List.of());
+                    }
                 });
         RemainingAccess remaining = new RemainingAccess(before, after);
         remaining.references(List.of()).forEach(screen::warn);
         return remaining.after();
     }
 
-    /// @param replaces whether the change does not depend on the present users
+    /// @param request has the options; this method sets its version and document
     static Users editCluster(
-            Screen screen, Connection connection, boolean replaces, Consumer<ObjectNode> change) {
+            Screen screen,
+            Connection connection,
+            PutUsersRequest.Builder request,
+            Consumer<ObjectNode> change) {
         try (KvasirClient client = connection.open()) {
             for (int attempt = 1; ; attempt++) {
                 GetUsersResponse read = client.admin().users();
                 ObjectNode root = UsersDocument.parse(read.getDocument());
                 change.accept(root);
                 var remaining = new RemainingAccess(UsersDocument.parse(read.getDocument()), root);
-                var request =
-                        PutUsersRequest.newBuilder()
-                                .setVersion(read.getVersion())
-                                .setDocument(root.toString())
-                                .setDiscardCopies(replaces);
+                request.setVersion(read.getVersion()).setDocument(root.toString());
                 try {
                     report(screen, client, client.admin().putUsers(request.build()), remaining);
                     return remaining.after();
@@ -132,7 +136,8 @@ final class UsersOption {
             screen.err().println("revoked " + Plural.of(change.getRevokedTokens(), "join token"));
         }
         if (change.getRevokedJoinSecret()) {
-            screen.warn("revoked the join secret with the user who set it, so a wiped machine cannot return; set a new one with `kvasir machine accept-secret`");
+            screen.warn(
+                    "revoked the join secret with the user who set it, so a wiped machine cannot return; set a new one with `kvasir machine accept-secret`");
         }
         try {
             if (remaining.endsCredentials()) {

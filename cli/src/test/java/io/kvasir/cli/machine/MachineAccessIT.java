@@ -117,7 +117,12 @@ class MachineAccessIT {
     void aDemotionEndsTheTokenAndTheJoinSecretForGood() throws Exception {
         AccessKey key = AccessKey.generate();
         addAdministrator("demoted", key);
-        String secret = run(0, "machine secret").lines().filter(line -> line.startsWith(JoinSecret.PREFIX)).findFirst().orElseThrow();
+        String secret =
+                run(0, "machine secret")
+                        .lines()
+                        .filter(line -> line.startsWith(JoinSecret.PREFIX))
+                        .findFirst()
+                        .orElseThrow();
         String token;
         try (KvasirClient demoted =
                 client().tls(directory.authorities()).credentials(key.id(), key.secret()).build()) {
@@ -135,7 +140,7 @@ class MachineAccessIT {
     }
 
     @Test
-    void commandsNameTheRolesAndPoliciesThatReferToAUser() throws Exception {
+    void aNewUserInheritsRolesAndResourcePoliciesOnlyOnRequest() throws Exception {
         owner.createTable("Salaries", KeySchema.of("id", KeyType.S));
         String policy =
                 """
@@ -156,9 +161,13 @@ class MachineAccessIT {
             file.withObject("/roles/oncall").put("users", "sam");
         });
 
-        for (String line : List.of("user add sam", "user remove sam")) {
-            assertThat(run(0, line)).contains("role oncall", "resource policy of Salaries");
-        }
+        assertThat(run(2, "user add sam")).contains("role oncall", "resource policy of Salaries");
+        run(0, "user add sam --inherit");
+        assertThat(run(0, "user remove sam"))
+                .contains("from role oncall", "resource policy of Salaries");
+        assertThat(run(2, "user add sam"))
+                .contains("resource policy of Salaries")
+                .doesNotContain("oncall");
     }
 
     @Test
@@ -300,8 +309,7 @@ class MachineAccessIT {
 
     /// Returns why a new machine could not start.
     private static String join(String name, String token) throws Exception {
-        MachineDirectory joiner =
-                new MachineDirectory(Files.createDirectories(root.resolve(name)));
+        MachineDirectory joiner = new MachineDirectory(Files.createDirectories(root.resolve(name)));
         try (var _ = RunningMachine.start(joiner, JOINER, Optional.of(JoinTokens.parse(token)))) {
             return "it has started";
         } catch (IOException | RuntimeException e) {

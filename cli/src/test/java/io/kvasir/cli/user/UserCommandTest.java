@@ -72,7 +72,26 @@ class UserCommandTest {
 
         assertThat(List.of(run(0, "add sam"), run(0, "remove sam")))
                 .allMatch(text -> text.contains("policy p of role ops") == named);
-        assertThat(run(0, "add bob")).contains("bob is already named in role ops");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"sam\"", "[\"sam\", \"bob\"]"})
+    void aNewUserGetsTheRolesOfItsNameOnlyOnRequest(String trusted) throws IOException {
+        Files.writeString(
+                file(),
+                """
+                {"users": {"sam": {}}, "sessionKeys": ["0123456789abcdef0123456789abcdef"],
+                 "roles": {"ops": {"users": %s}, "oncall": {"users": "eve"}}}
+                """
+                        .formatted(trusted));
+
+        run(0, "remove sam");
+        run(0, "add sam");
+        assertThat(run(1, "can sam sts:AssumeRole role/ops")).contains("does not trust");
+
+        assertThat(run(2, "add eve")).contains("role oncall", "--inherit");
+        assertThat(run(0, "add eve --inherit")).contains("eve is already named in role oncall");
+        run(0, "can eve sts:AssumeRole role/oncall");
     }
 
     @Test
@@ -183,10 +202,10 @@ class UserCommandTest {
                 "add bob --allow admin --table T",
                 "add bob --allow read-only --table *x",
                 "add bob --allow read-only --table ,",
-"add bob --policy @/absent",
+                "add bob --policy @/absent",
                 "add bob --policy @/users.json",
                 "update ann",
-"update ann --allow read-only",
+                "update ann --allow read-only",
                 "rotate ann --finish",
                 "rotate bob",
                 "remove bob",
@@ -233,8 +252,8 @@ class UserCommandTest {
                 """
                 {"Statement": {"Effect": "Deny", "Action": "sts:*", "Resource": "arn:aws:iam::*:role/shop"}}
                 """);
-        run(0, "add ann --allow read-only");
-        run(0, "add bob --policy @/deny.json");
+        run(0, "add ann --allow read-only --inherit");
+        run(0, "add bob --policy @/deny.json --inherit");
         run(0, "add root --allow admin");
 
         run(0, "can role/shop Scan Music");
@@ -311,7 +330,7 @@ class UserCommandTest {
 
         assertThat(run(0, "add ann --policy @/vpc.json --tag team=red")).contains("aws:SourceVpc");
         assertThat(run(0, "list")).contains("aws:SourceVpc");
-        }
+    }
 
     /// The second value is the name of the policy's file.
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.kvasir.router.access;
 
+import io.kvasir.access.policy.Policy;
 import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.v1.UserInPolicies;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// A search for users' names in the resource policies of all tables and streams. It reads only the
 /// router's map and its cache of parsed policies, so it makes no call, however many tables there
@@ -16,19 +18,17 @@ final class PolicyReferences {
     private static final int USERS_MAX = 100;
 
     private final AccessControl control;
-    private final Set<String> names;
+    private final Function<Policy, Set<String>> names;
     private final Map<String, UserInPolicies.Builder> found = new TreeMap<>();
 
-    private PolicyReferences(AccessControl control, Set<String> names) {
+    private PolicyReferences(AccessControl control, Function<Policy, Set<String>> names) {
         this.control = control;
         this.names = names;
     }
 
-    static List<UserInPolicies> find(AccessControl control, Set<String> names) {
+    static List<UserInPolicies> find(AccessControl control, Function<Policy, Set<String>> names) {
         PolicyReferences search = new PolicyReferences(control, names);
-        if (!names.isEmpty()) {
-            control.tables.cached().forEach(search::add);
-        }
+        control.tables.cached().forEach(search::add);
         return search.found.values().stream()
                 .limit(USERS_MAX)
                 .map(UserInPolicies.Builder::build)
@@ -45,7 +45,7 @@ final class PolicyReferences {
     }
 
     private void add(String resource, ResourcePolicy policy) {
-        for (String user : control.parsed(policy).usersAmong(names)) {
+        for (String user : names.apply(control.parsed(policy))) {
             var entry = found.computeIfAbsent(user, _ -> UserInPolicies.newBuilder().setUser(user));
             entry.setCount(entry.getCount() + 1);
             if (entry.getResourcesCount() < RESOURCES_PER_USER_MAX) {

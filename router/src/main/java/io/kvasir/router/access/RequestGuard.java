@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
@@ -170,8 +171,8 @@ public final class RequestGuard implements Guard {
         return creator.build();
     }
 
-    /// Finds these users in the resource policies of all tables and streams.
-    public List<UserInPolicies> inResourcePolicies(Set<String> users) {
+    /// Searches the resource policies of all tables and streams for users.
+    public List<UserInPolicies> inResourcePolicies(Function<Policy, Set<String>> users) {
         return PolicyReferences.find(control, users);
     }
 

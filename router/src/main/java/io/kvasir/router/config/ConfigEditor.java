@@ -6,8 +6,10 @@ import io.kvasir.access.oidc.Issuer;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
+import io.kvasir.access.policy.Policy;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.AccessKey;
+import io.kvasir.access.user.Namesakes;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
@@ -72,13 +74,13 @@ public record ConfigEditor(
 
     /// @param audit receives the difference, before it is committed
     /// @param review receives the users before and after, and may reject the change
-    /// @param references searches for the names of the added and removed users, afterwards
+    /// @param references searches the resource policies for users
     public ConfigChange putUsers(
             PutUsersRequest request,
             Deadline deadline,
             Consumer<Map<String, ?>> audit,
             BiConsumer<String, String> review,
-            Function<Set<String>, List<UserInPolicies>> references) {
+            Function<Function<Policy, Set<String>>, List<UserInPolicies>> references) {
         ConfigDocument stored = read(ClusterConfig::getUsers, deadline);
         if (stored.getVersion() != request.getVersion()) {
             throw new RequestFailedException(
@@ -89,6 +91,13 @@ public record ConfigEditor(
         check(before.redacted(), text);
         if (!request.getRestores()) {
             review.accept(before.redacted(), text);
+        }
+        if (!request.getInherit() && !request.getRestores() && stored.getVersion() > 0) {
+            ObjectNode old = UsersDocument.parse(stored.getText());
+            ObjectNode next = UsersDocument.parse(text);
+            Set<String> added = Namesakes.added(old, next);
+            Namesakes.requireNoHeir(
+                    old, next, references.apply(policy -> policy.favouredAmong(added)));
         }
         audit.accept(before.changesTo(text));
         // A document with placeholders for its secrets is an edit of the stored version, which may
@@ -112,7 +121,9 @@ public record ConfigEditor(
                         .setWithholdsSecrets(withholds)
                         .build();
         Set<String> names = UsersDocument.addedOrRemoved(stored.getText(), text);
-        return change.toBuilder().addAllNamedUsers(references.apply(names)).build();
+        return change.toBuilder()
+                .addAllNamedUsers(references.apply(policy -> policy.usersAmong(names)))
+                .build();
     }
 
     void check(String before, String after) {

@@ -125,6 +125,20 @@ final class Condition {
                                         pattern.matches(prefix + user.toLowerCase(Locale.ROOT))));
     }
 
+    /// Returns those of the users for whose exact name this makes a statement more permissive. A
+    /// pattern such as `app-*` is meant for future users too.
+    Stream<String> favouredAmong(Set<String> names, boolean allows) {
+        return allows == isNegated
+                ? Stream.empty()
+                : usersAmong(names)
+                        .filter(user ->
+                                values.stream()
+                                        .anyMatch(value ->
+                                                user.equalsIgnoreCase(
+                                                        value.substring(
+                                                                value.lastIndexOf('/') + 1))));
+    }
+
     private static boolean fits(String test, ConditionKey.Type type) {
         return test.equals("Null")
                 || switch (type) {

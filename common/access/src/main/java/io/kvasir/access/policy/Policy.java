@@ -90,15 +90,30 @@ public final class Policy {
     public Set<String> usersAmong(Set<String> names) {
         Set<String> found = new TreeSet<>();
         for (Statement statement : statements) {
-            statement.principals().orElse(List.of()).stream()
-                    .map(arn -> arn.substring(arn.lastIndexOf(':') + 1))
-                    .filter(resource -> resource.startsWith(Condition.USER))
-                    .map(resource -> resource.substring(Condition.USER.length()))
-                    .filter(names::contains)
-                    .forEach(found::add);
+            principalsAmong(statement, names).forEach(found::add);
             statement.conditions().forEach(each -> each.usersAmong(names).forEach(found::add));
         }
         return found;
+    }
+
+    /// Returns those of the users that an Allow names, or that a Deny exempts by name.
+    public Set<String> favouredAmong(Set<String> names) {
+        Set<String> found = new TreeSet<>();
+        for (Statement statement : statements) {
+            principalsAmong(statement, names).filter(_ -> statement.allows()).forEach(found::add);
+            statement.conditions().stream()
+                    .flatMap(each -> each.favouredAmong(names, statement.allows()))
+                    .forEach(found::add);
+        }
+        return found;
+    }
+
+    private static Stream<String> principalsAmong(Statement statement, Set<String> names) {
+        return statement.principals().orElse(List.of()).stream()
+                .map(arn -> arn.substring(arn.lastIndexOf(':') + 1))
+                .filter(resource -> resource.startsWith(Condition.USER))
+                .map(resource -> resource.substring(Condition.USER.length()))
+                .filter(names::contains);
     }
 
     /// Whether this can withhold an action on some resources, although it is allowed on `*`.

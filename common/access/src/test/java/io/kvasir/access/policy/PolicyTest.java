@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -296,5 +297,29 @@ class PolicyTest {
         String condition = "'%s': {'%s': '%s'}".formatted(operator, key, value);
 
         expect(ann(allow("*", "*"), deny("*", "T", condition)), (holds ? "-" : "+") + "Scan T");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Allow, arn:aws:iam::123456789012:user/sam, StringLike, aws:username, *, true",
+        "Deny, arn:aws:iam::123456789012:user/sam, StringLike, aws:username, *, false",
+        "Allow, *, StringEqualsIgnoreCase, aws:username, SAM, true",
+        "Allow, *, StringLike, aws:username, sa*, false",
+        "Allow, *, StringNotEquals, aws:username, sam, false",
+        "Deny, *, StringEquals, aws:username, sam, false",
+        "Deny, *, ArnNotLike, aws:PrincipalArn, arn:aws:iam::*:user/sam, true"
+    })
+    void findsTheUsersThatItFavoursByName(
+            String effect,
+            String principal,
+            String operator,
+            String key,
+            String value,
+            boolean isFavoured) {
+        String statement = allow("*", "T", "'%s': {'%s': '%s'}".formatted(operator, key, value));
+        Policy policy = forPrincipal(principal, statement.replace("Allow", effect)).orElseThrow();
+
+        assertThat(policy.favouredAmong(Set.of("sam", "bob")))
+                .isEqualTo(isFavoured ? Set.of("sam") : Set.of());
     }
 }
