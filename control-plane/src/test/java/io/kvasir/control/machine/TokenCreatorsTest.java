@@ -87,7 +87,7 @@ class TokenCreatorsTest {
     @CsvSource({
         "nothing, nothing, old local anonymous key session",
         "ann-1, ann-2, old local anonymous",
-        "sixteen-, another-new-, old local anonymous session",
+        "sixteen-, another-new-, old local anonymous",
         "'[\"ann\"]', '[\"bob\"]', old local anonymous key",
         "0123456789abcdef, fedcba9876543210, old local anonymous key",
         "anonymous, bob, old local key session",

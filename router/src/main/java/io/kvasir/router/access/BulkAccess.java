@@ -182,8 +182,7 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
     }
 
     private boolean isOwnDelete(BulkJob job) {
-        return job.state().hasDelete()
-                && job.state().getOwner().getName().equals(guard.owner().getName());
+        return job.state().hasDelete() && guard.isOwner(job.state().getOwner());
     }
 
     private static Permission on(String action, Table table) {

@@ -150,6 +150,16 @@ public final class RequestGuard implements Guard {
                 .build();
     }
 
+    /// Whether the caller has started a job. A user's ownership ends with the key, as the job does,
+    /// because a later user may have the same name.
+    boolean isOwner(BulkOwner of) {
+        return of.getName().equals(owner().getName())
+                && (!of.getSessionClaims().isEmpty()
+                        || control.principals()
+                                .map(known -> known.owner(of.getAccessKeyId()).isPresent())
+                                .orElse(true));
+    }
+
     /// Returns the caller as a join token records it. The control plane uses that to end the token
     /// when the caller could no longer create it.
     public TokenCreator tokenCreator() {

@@ -373,6 +373,16 @@ class BulkJobsTest {
     }
 
     @Test
+    void aUserDoesNotOwnTheJobsOfARemovedNamesake() {
+        table.grant(denyKey("PutItem", "bob"));
+        BulkOwner removed = owner("ann-key").toBuilder().setAccessKeyId("removed-key").build();
+
+        BulkJob job = bulk.startDelete(ofKey("ann").build(), removed, CALLER);
+
+        assertThat(access("ann-key").mayDescribe(job)).isFalse();
+    }
+
+    @Test
     void revokedPermissionStopsARunningJob() {
         IntStream.range(0, 50).forEach(i -> store("ann", i, "v"));
         atWrite(1, () -> table.grant(ALL + "," + denyKey("DeleteItem", "ann")));

@@ -40,6 +40,7 @@ public final class Sessions {
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{2,64}");
     private static final String ROLE = "role";
     private static final String KEY = "key";
+    private static final String SECRET = "secret-hash";
 
     /// A request for a session.
     ///
@@ -57,11 +58,17 @@ public final class Sessions {
 
     private final Roles roles;
     private final Function<String, Optional<String>> userOfKey;
+    private final Map<String, String> secrets;
     private final Cache<String, Session> verified =
             CacheBuilder.newBuilder().maximumSize(CACHED_SESSIONS_MAX).build();
 
     /// @param userOfKey returns the name of the user who has an access key id
-    public Sessions(Roles roles, Function<String, Optional<String>> userOfKey) {
+    /// @param secrets the users' secrets, by access key id
+    public Sessions(
+            Roles roles,
+            Function<String, Optional<String>> userOfKey,
+            Map<String, String> secrets) {
+        this.secrets = secrets;
         this.roles = roles;
         this.userOfKey = userOfKey;
     }
@@ -100,7 +107,17 @@ public final class Sessions {
             throw untrusted(request, "the access key " + keyId);
         }
         String id = signer().newAccessKeyId(random);
-        return issue(begin(request, id, now).claim(KEY, keyId).build(), now);
+        return issue(
+                begin(request, id, now)
+                        .claim(KEY, keyId)
+                        .claim(SECRET, secretHash(signer(), id, keyId))
+                        .build(),
+                now);
+    }
+
+    /// Binds a session to its caller's secret, because an access key id can be given another.
+    private String secretHash(SessionKey key, String session, String callerKey) {
+        return key.hash(session + " " + secrets.get(callerKey));
     }
 
     /// Whether a role trusts the user who has an access key.
@@ -234,6 +251,13 @@ public final class Sessions {
                         ? new SessionClaims(key, accessKeyId).read(claims, role)
                         : Map.of();
         if (callerKey == null ? role.match(caller).isEmpty() : !trustsKey(role, callerKey)) {
+            throw revoked(name);
+        }
+        // Sessions of 0.6.0 have no such claim, and jobs keep them.
+        Object hash = claims.getClaim(SECRET);
+        if (callerKey != null
+                && hash != null
+                && !hash.equals(secretHash(key, accessKeyId, callerKey))) {
             throw revoked(name);
         }
         return role.identity(

@@ -52,7 +52,7 @@ public final class Users {
     private Users(Roles roles, String digest) {
         this.digest = digest;
         this.roles = roles;
-        this.sessions = new Sessions(roles, id -> byKey(id).map(User::name));
+        this.sessions = new Sessions(roles, id -> byKey(id).map(User::name), secrets);
     }
 
     /// @throws InvalidArgumentException if any part is invalid or unsupported

@@ -236,6 +236,7 @@ class SessionsTest {
         SessionCredentials own = sessions.forKey(SHOP, "ops-key", NOW, random).credentials();
         sessions.authenticate(own, NOW);
         rejects(() -> edited("ops-key", "new-key").authenticate(own, NOW), "revoked");
+        rejects(() -> edited("sixteen-", "another-").authenticate(own, NOW), "revoked");
         rejects(() -> edited(": \"ops\"", ": \"app\"").authenticate(own, NOW), "revoked");
         rejects(() -> sessions.forKey(SHOP, "app-key", NOW, random), "does not trust");
         rejects(() -> sessions.forKey(SHOP, own.accessKeyId(), NOW, random), "does not trust");
