@@ -361,14 +361,7 @@ public final class Router implements AutoCloseable {
                         dataService,
                         changes,
                         new CacheService(new ChangeLists(core), dispatcher),
-                        new TablesProxy(
-                                core,
-                                shared.jobs.features().regions().tables(),
-                                dispatcher,
-                                tableWarnings(shared, core),
-                                config.dynamodb().arn(),
-                                shared.review(),
-                                config.dynamodb().emulation().storesPolicies()),
+                        tablesProxy(shared, dispatcher),
                         new GroupsService(
                                 new GroupService(core, shared.streams, shared.threads), dispatcher),
                         maintenance,
@@ -394,6 +387,18 @@ public final class Router implements AutoCloseable {
         parts.add(dataService);
         parts.add(changes);
         return grpc;
+    }
+
+    private static TablesProxy tablesProxy(Shared shared, CallDispatcher dispatcher) {
+        DynamoDbConfig dynamodb = shared.config.dynamodb();
+        return new TablesProxy(
+                shared.core,
+                shared.jobs.features().regions().tables(),
+                dispatcher,
+                tableWarnings(shared, shared.core),
+                dynamodb.arn(),
+                shared.review(),
+                dynamodb.emulation().storesPolicies());
     }
 
     /// The services that authenticate their callers themselves.
