@@ -5,6 +5,7 @@ import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
+import io.kvasir.files.OwnerOnly;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.proto.v1.Diagnostics;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,8 +74,7 @@ public final class DebugBundleCommand implements Callable<Integer> {
         try (KvasirClient client = connection.open(TIMEOUT)) {
             Diagnostics own = client.admin().diagnostics("", "");
             try (ZipOutputStream zip =
-                    new ZipOutputStream(
-                            Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+                    new ZipOutputStream(Files.newOutputStream(OwnerOnly.createFile(file)))) {
                 collect(client.admin(), own, zip);
             }
         }

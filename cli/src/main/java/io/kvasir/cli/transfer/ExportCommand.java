@@ -14,6 +14,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Scan;
 import io.kvasir.engines.transfer.CsvExport;
 import io.kvasir.files.DurableFiles;
+import io.kvasir.files.OwnerOnly;
 import io.kvasir.model.Plural;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
@@ -132,12 +133,9 @@ public final class ExportCommand implements Callable<Integer> {
         Path part = Path.of(file + ".part").toAbsolutePath();
         Path directory = requireNonNull(part.getParent());
         long items;
+        Files.deleteIfExists(part);
         try (FileChannel channel =
-                FileChannel.open(
-                        part,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
+                FileChannel.open(OwnerOnly.createFile(part), StandardOpenOption.WRITE)) {
             OutputStream out = Channels.newOutputStream(channel);
             if (file.toLowerCase(Locale.ROOT).endsWith(GZIP)) {
                 GZIPOutputStream compressed = new GZIPOutputStream(out, BUFFER_BYTES);

@@ -29,6 +29,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -253,6 +254,8 @@ class TableCommandIT {
         for (String name : List.of("a.CSV", "a.tsv", "a.csv.gz")) {
             String file = directory.resolve(name).toString();
             ok("export", "Out", file);
+            assertThat(Files.getPosixFilePermissions(Path.of(file)))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             ok("table", "truncate", "Back");
 
             assertThat(run("import", "Back", file).err)

@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import io.kvasir.files.DurableFiles;
+import io.kvasir.files.OwnerOnly;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.Level;
@@ -20,10 +21,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// The node's data directory, locked while the node runs and marked with its identity. The storage
 /// id is generated when an empty directory is first used and lasts as long as its contents.
@@ -56,12 +59,15 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
     static DataDirectory open(
             Path root, NodeId node, Deployment deployment, RandomGenerator random) {
         try {
-            Files.createDirectories(root);
+            boolean isPrivate = OwnerOnly.directory(root);
             FileChannel lock = lock(root);
             try {
                 DurableFiles.syncDirectory(root);
                 DataDirectory directory =
                         new DataDirectory(root, lock, identity(root, node, deployment, random));
+                if (!isPrivate) {
+                    directory.closeSubdirectories();
+                }
                 directory.renewIfReverted(random);
                 return directory;
             } catch (IOException | RuntimeException e) {
@@ -70,6 +76,16 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot use the data directory " + root, e);
+        }
+    }
+
+    /// Protects the items in a root that the node cannot close, such as that of a mounted volume.
+    private void closeSubdirectories() throws IOException {
+        for (Path each : List.of(store(), raft())) {
+            if (!OwnerOnly.directory(each)) {
+                LoggerFactory.getLogger(DataDirectory.class)
+                        .warn("Every account can read {}; give it to the node's user", each);
+            }
         }
     }
 

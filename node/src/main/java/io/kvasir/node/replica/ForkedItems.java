@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.files.DurableFiles;
+import io.kvasir.files.OwnerOnly;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
@@ -78,6 +79,7 @@ public record ForkedItems(Path directory, LongSupplier spareBytes) {
                                 .formatted(store.partition().value(), replay.state().hybridTime()));
         Path unfinished = directory.resolve(UNFINISHED);
         DirectoryContent.delete(unfinished);
+        var _ = OwnerOnly.directory(directory);
         Files.createDirectories(unfinished);
         try {
             // A split's new half may have no replica here, so this is not limited to the range.

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.kvasir.files.DurableFiles;
+import io.kvasir.files.OwnerOnly;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -124,7 +125,7 @@ final class StateDirectory implements AutoCloseable {
     ///
     /// @param takeOver whether to request that its holder stops
     void lock(Duration timeout, boolean takeOver) {
-        io(() -> Files.createDirectories(journal().directory()));
+        io(() -> OwnerOnly.directory(journal().directory()));
         Instant deadline = Instant.now().plus(timeout);
         while ((lock = tryLock()) == null) {
             if (Instant.now().isAfter(deadline)) {

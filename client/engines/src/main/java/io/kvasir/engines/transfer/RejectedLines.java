@@ -2,6 +2,7 @@ package io.kvasir.engines.transfer;
 
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
+import io.kvasir.files.OwnerOnly;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
@@ -50,7 +51,8 @@ final class RejectedLines implements AutoCloseable {
             if (out == null) {
                 out =
                         Files.newBufferedWriter(
-                                file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                                Files.exists(file) ? file : OwnerOnly.createFile(file),
+                                StandardOpenOption.APPEND);
                 writer = out;
             }
             out.write(

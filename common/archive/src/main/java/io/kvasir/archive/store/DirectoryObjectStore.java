@@ -115,6 +115,7 @@ public final class DirectoryObjectStore implements ObjectStore {
         try {
             createDirectories(incoming);
             deleteAbandoned(incoming);
+            new ArchivePermissions(root).createFile(temporary);
             DurableFiles.write(temporary, ByteBuffer.wrap(content));
             moveIntoPlace(temporary, target);
         } catch (IOException e) {
@@ -319,7 +320,11 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
         createDirectories(parent(directory));
         try {
-            Files.createDirectory(directory);
+            if (directory.startsWith(root)) {
+                new ArchivePermissions(root).createDirectory(directory);
+            } else {
+                Files.createDirectory(directory);
+            }
         } catch (FileAlreadyExistsException e) {
             if (!Files.isDirectory(directory)) {
                 throw e;

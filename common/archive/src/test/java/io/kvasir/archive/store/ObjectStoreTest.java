@@ -19,6 +19,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ObjectStoreTest {
     @TempDir Path directory;
 
+    @ParameterizedTest
+    @CsvSource({"755,700,600", "775,770,660", "2777,2770,660", "2750,2750,640"})
+    void aDirectoryGivesNothingToOthersAndOnlyASharedOneToItsGroup(
+            String root, String directories, String files) throws IOException {
+        Files.setAttribute(directory, "unix:mode", Integer.parseInt(root, 8));
+        DirectoryObjectStore store = new DirectoryObjectStore(directory);
+
+        store.onVolume(store.identify()).put("a/b/c", new byte[1]);
+
+        assertThat(List.of("a", "a/b", ".incoming", ".identity"))
+                .allSatisfy(each -> assertThat(mode(each)).isEqualTo(directories));
+        assertThat(List.of(mode("a/b/c"), mode("."))).containsExactly(files, root);
+    }
+
+    private String mode(String name) throws IOException {
+        int mode = (int) Files.getAttribute(directory.resolve(name), "unix:mode");
+        return Integer.toOctalString(mode & 07777);
+    }
+
     /// The behaviour that all stores share.
     static void checkContract(ObjectStore store) throws IOException {
         byte[] large = new byte[1_000_001];

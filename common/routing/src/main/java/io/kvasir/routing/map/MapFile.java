@@ -39,7 +39,7 @@ public final class MapFile {
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        DurableFiles.replace(path, bytes);
+        DurableFiles.replace(path, bytes, DurableFiles.Readers.OWNER);
     }
 
     /// Reads the map; empty if the file is missing or unusable. The latter is logged.
