@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,20 +22,20 @@ import org.slf4j.LoggerFactory;
 public final class TableWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(TableWarnings.class);
 
-    private final boolean encryptedVolumes;
+    private final BooleanSupplier encryptedVolumes;
     private final Optional<AccessControl> enforcing;
     private final Map<TableName, List<String>> logged = new HashMap<>();
     private ClusterMap checked = ClusterMap.EMPTY;
     private List<String> checkedSubjectKeys = List.of();
 
-    public TableWarnings(boolean encryptedVolumes, Optional<AccessControl> access) {
+    public TableWarnings(BooleanSupplier encryptedVolumes, Optional<AccessControl> access) {
         this.encryptedVolumes = encryptedVolumes;
         this.enforcing = access.filter(control -> control.principals().isPresent());
     }
 
     public List<String> of(Table table) {
         List<String> warnings = new ArrayList<>();
-        if (!encryptedVolumes && table.settings().serverSideEncryption()) {
+        if (!encryptedVolumes.getAsBoolean() && table.settings().serverSideEncryption()) {
             warnings.add(unencrypted(table.name().value()));
         }
         if (enforcing.isEmpty() && policies(table).findAny().isPresent()) {

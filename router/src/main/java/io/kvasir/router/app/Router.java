@@ -172,6 +172,13 @@ public final class Router implements AutoCloseable {
             return access.flatMap(DenyReview::of);
         }
 
+        boolean hasEncryptedVolumes() {
+            return held.map(RouterClusterConfig::config)
+                    .orElse(config)
+                    .security()
+                    .encryptedVolumes();
+        }
+
         DataPlane served(DataPlane cached) {
             return metrics.measuring(guarded(config, cached));
         }
@@ -189,6 +196,7 @@ public final class Router implements AutoCloseable {
                     config.requestTimeout(),
                     Clock.systemUTC(),
                     config.dynamodb().emulation(),
+                    this::hasEncryptedVolumes,
                     new UnknownMembers(metrics::unknownMember));
         }
 
@@ -523,8 +531,7 @@ public final class Router implements AutoCloseable {
     }
 
     private static TableWarnings tableWarnings(Shared shared, RoutingCore core) {
-        TableWarnings warnings =
-                new TableWarnings(shared.config.security().encryptedVolumes(), shared.access);
+        TableWarnings warnings = new TableWarnings(shared::hasEncryptedVolumes, shared.access);
         var _ = core.cache().watch(warnings::log);
         warnings.log(core.map());
         return warnings;

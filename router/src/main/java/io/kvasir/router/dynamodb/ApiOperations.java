@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,7 @@ public final class ApiOperations {
                 timeout,
                 clock,
                 Emulation.NONE,
+                () -> false,
                 new UnknownMembers(_ -> {}));
     }
 
@@ -124,8 +126,9 @@ public final class ApiOperations {
             Duration timeout,
             InstantSource clock,
             Emulation emulation,
+            BooleanSupplier encryptedVolumes,
             UnknownMembers unknown) {
-        Core core = new Core(items, tables, streams, timeout, emulation, scope);
+        Core core = new Core(items, tables, streams, timeout, emulation, encryptedVolumes, scope);
         TableArn arn = scope.here();
         var replicas =
                 new ReplicaUpdates(core, features.regions(), features.strong(), arn.region());

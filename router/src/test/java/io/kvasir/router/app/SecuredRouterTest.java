@@ -520,7 +520,7 @@ class SecuredRouterTest {
                     .hasMessageContaining("signature");
             open.awaitAudit("denial", "InvalidSignatureException");
         }
-        assertThat(new TableWarnings(true, Optional.empty()).of(TABLE))
+        assertThat(new TableWarnings(() -> true, Optional.empty()).of(TABLE))
                 .noneMatch(warning -> warning.contains("encrypt"));
     }
 

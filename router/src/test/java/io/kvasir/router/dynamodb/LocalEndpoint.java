@@ -73,6 +73,7 @@ final class LocalEndpoint implements AutoCloseable {
     private final MemoryLimit memory = MemoryLimit.ofHeap(DynamoDbEndpoint.BODY_BYTES_MAX);
     private final UnsentResponses unsent = new UnsentResponses(UNSENT_BYTES_MAX, () -> 0);
     private volatile Duration later = Duration.ZERO;
+    private volatile boolean encryptedVolumes;
     private String accessKeyId = "a";
     private String region = "us-east-1";
     private final HttpServer server;
@@ -125,6 +126,7 @@ final class LocalEndpoint implements AutoCloseable {
                                         Duration.ofSeconds(10),
                                         () -> Instant.now().plus(later),
                                         emulation,
+                                        () -> encryptedVolumes,
                                         unknown),
                                 Authenticator.accepting(Clock.systemUTC()),
                                 access,
@@ -140,6 +142,10 @@ final class LocalEndpoint implements AutoCloseable {
     /// Sends later requests with this key. Signatures are not verified.
     void signAs(String key) {
         accessKeyId = key;
+    }
+
+    void encryptVolumes(boolean declared) {
+        encryptedVolumes = declared;
     }
 
     void signFor(String other) {

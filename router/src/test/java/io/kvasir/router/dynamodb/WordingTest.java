@@ -231,6 +231,7 @@ class WordingTest {
                  "SSESpecification":{"Enabled":true%s}}\
                 """;
         String table = "{\"TableName\":\"plain\"}";
+        endpoint.encryptVolumes(true);
 
         assertThat(call("CreateTable", create.formatted(",\"KMSMasterKeyId\":\"mine\"")))
                 .contains("KMSMasterKeyId of SSESpecification is not yet supported");

@@ -49,7 +49,7 @@ public enum ClusterSetting {
                     List.of("a" + "-".repeat(31), "a")),
             Effect.AT_RESTART,
             "router"),
-    ENCRYPTED_VOLUMES(new Flag(), Effect.AT_RESTART, "router"),
+    ENCRYPTED_VOLUMES(new Flag(), Effect.AT_ONCE, "router"),
     ENFORCE_CAPACITY(
             new Choice(List.of("all", "maximums", "off")), Effect.AT_ONCE, "control-plane"),
     LEADER_LEASES(new Flag(), Effect.AT_RESTART, "node"),

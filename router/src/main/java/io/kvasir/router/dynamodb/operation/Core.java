@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ public final class Core {
     private final ChangeStreams streams;
     private final Duration timeout;
     private final Emulation emulation;
+    private final TableEncryption encryption;
     private final ArnScope scope;
     private final ExpressionCheck expressions = new ExpressionCheck(new ExpressionCache());
 
@@ -50,12 +52,18 @@ public final class Core {
             ChangeStreams streams,
             Duration timeout,
             Emulation emulation,
+            BooleanSupplier encryptedVolumes,
             ArnScope scope) {
         this.items = items;
         this.tables = tables;
         this.streams = streams;
         this.timeout = timeout;
         this.emulation = emulation;
+        this.encryption =
+                new TableEncryption(() ->
+                        emulation.isLenient()
+                                || emulation.isTrial()
+                                || encryptedVolumes.getAsBoolean());
         this.scope = scope;
     }
 
@@ -73,6 +81,10 @@ public final class Core {
 
     public Emulation emulation() {
         return emulation;
+    }
+
+    public TableEncryption encryption() {
+        return encryption;
     }
 
     /// Rejects a request whose ARNs do not belong to the region that will execute it.

@@ -158,7 +158,9 @@ public final class BackupOperations {
     private byte[] description(Backup backup) {
         var source =
                 new TableDescription(
-                        ClusterCodec.fromWire(backup.getTable()),
+                        calls.core()
+                                .encryption()
+                                .described(ClusterCodec.fromWire(backup.getTable())),
                         arn,
                         Instant.ofEpochMilli(backup.getTimeMs()));
         return JsonReply.object(reply -> {

@@ -19,6 +19,7 @@ import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ChildArn;
 import io.kvasir.router.dynamodb.operation.Core;
 import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.dynamodb.operation.TableEncryption;
 import io.kvasir.router.dynamodb.operation.table.RestoreOverrides;
 import io.kvasir.router.dynamodb.operation.table.TableDescription;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -96,6 +97,8 @@ public final class RestoreOperations {
 
     private byte[] restore(Structure request, Call call) {
         RestoreSource source = source(request);
+        TableEncryption encryption = calls.core().encryption();
+        encryption.require(request.withoutSuffix("Override"));
         Table archived =
                 ClusterCodec.fromWire(
                         request.has("BackupArn")
@@ -112,7 +115,10 @@ public final class RestoreOperations {
                         calls.run(call, (backups, by) -> backups.restoreTable(restore, by))
                                 .getTable());
         return JsonReply.object(reply ->
-                new TableDescription(created.in(Table.State.CREATING), arn, created.createdAt())
+                new TableDescription(
+                                encryption.described(created.in(Table.State.CREATING)),
+                                arn,
+                                created.createdAt())
                         .write(reply, "TableDescription"));
     }
 }

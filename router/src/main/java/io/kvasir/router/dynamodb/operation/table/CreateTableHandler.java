@@ -93,6 +93,7 @@ public record CreateTableHandler(Core core, TableArn arn, InstantSource clock)
         Optional<StreamSettings> stream = StreamSpecifications.ofNew(request);
         TableName name = new TableName(request.text("TableName", ""));
         TableSettings settings = settings(request, core.emulation());
+        core.encryption().require(request);
         settings.resourcePolicy()
                 .ifPresent(policy ->
                         PolicyOperations.requireEnforced(

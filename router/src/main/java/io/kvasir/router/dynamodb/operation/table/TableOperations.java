@@ -62,7 +62,11 @@ public record TableOperations(
                         ? new ExactCounts(core, call).of(reported)
                         : reported;
         return JsonReply.object(reply ->
-                new TableDescription(table, arn, clock.instant(), call.region().get())
+                new TableDescription(
+                                core.encryption().described(table),
+                                arn,
+                                clock.instant(),
+                                call.region().get())
                         .write(reply, "Table"));
     }
 
@@ -91,7 +95,8 @@ public record TableOperations(
         Table deleted = replicas.delete(table, call);
         Table shown = deleted.in(Table.State.DELETING);
         return JsonReply.object(reply ->
-                new TableDescription(shown, arn, clock.instant()).write(reply, "TableDescription"));
+                new TableDescription(core.encryption().described(shown), arn, clock.instant())
+                        .write(reply, "TableDescription"));
     }
 
     /// Rejects the request if the table is being created or deleted.

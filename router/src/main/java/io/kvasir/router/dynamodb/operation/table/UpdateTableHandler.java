@@ -99,7 +99,7 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
         // The update may be complete, but DynamoDB always reports UPDATING.
         var shown =
                 new TableDescription(
-                        changed.in(Table.State.UPDATING),
+                        core.encryption().described(changed.in(Table.State.UPDATING)),
                         arn,
                         clock.instant(),
                         call.region().get());
@@ -122,6 +122,10 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                             + state(table)
                             + ": "
                             + name);
+        }
+        // Tools repeat the request while it is not reported, which must not block other changes.
+        if (!table.settings().serverSideEncryption()) {
+            core.encryption().require(request);
         }
         Capacity present = table.settings().capacity();
         Optional<Capacity> capacity = capacity(request, present);

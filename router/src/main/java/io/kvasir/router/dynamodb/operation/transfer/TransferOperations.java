@@ -276,11 +276,12 @@ public final class TransferOperations {
                 .build();
     }
 
-    private static ImportRequest importRequest(Structure request) {
+    private ImportRequest importRequest(Structure request) {
         String format = request.text("InputFormat", "");
         require(!format.equals("ION"), NO_ION);
         Structure source = Objects.requireNonNull(request.structure("S3BucketSource"));
         Structure table = Objects.requireNonNull(request.structure("TableCreationParameters"));
+        core.encryption().require(table);
         ImportRequest.Builder result =
                 ImportRequest.newBuilder()
                         .setClientToken(token(request))
