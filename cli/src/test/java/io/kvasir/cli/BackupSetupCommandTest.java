@@ -8,6 +8,7 @@ import io.grpc.Server;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archive;
@@ -18,6 +19,7 @@ import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.v1.BackupAdminGrpc;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupsGrpc;
@@ -50,6 +52,7 @@ class BackupSetupCommandTest {
     @TempDir Path directory;
     private final Map<String, String> responses = new ConcurrentHashMap<>();
     private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private BackupSetup access;
@@ -75,6 +78,7 @@ class BackupSetupCommandTest {
                                             "ChangeBackupSetup|RestoreTable|UpdateTable")) {
                                         changes.add(request.toString());
                                     }
+                                    requests.add(request.toString());
                                     calls.add(method);
                                     return responses.getOrDefault(method, "");
                                 })
@@ -142,6 +146,9 @@ class BackupSetupCommandTest {
         "stage:COMPLETE, backup rebuild --common, without --common",
         "stage:COMPLETE, backup rebuild --copy, without --copy",
         "stage:COMPLETE is_copy:true, backup rebuild, with --copy",
+        "is_copy:true, backup rebuild --copy --users, without --users",
+        "is_copy:true at_ms:1000, backup rebuild --copy --at 15m, with --at 1970-01-01T00:00:01Z",
+        "is_copy:true tables:\"Orders\", backup rebuild --copy, with --table Orders",
         "stage:CONFIGURED at_common:true, backup rebuild, with --common"
     })
     void aRepeatedRebuildCannotChangeItsOptions(String rebuild, String command, String begun)
@@ -183,13 +190,87 @@ class BackupSetupCommandTest {
     void aRebuildRecordsItsOptions() throws IOException {
         archive();
         describe("rebuild{source_cluster:1}");
-        responses.put("DescribeBackupSetup", "cluster:2");
+        responses.put("DescribeBackupSetup", "cluster:2 accepts_copy:true");
 
         assertThat(run("backup rebuild --common --copy")).as("%s", output).isZero();
 
         assertThat(changes.getFirst())
                 .contains("at_common: true", "is_copy: true")
                 .doesNotContain("lacks_data");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyTakesNoArchiveAndUsersOnlyOnRequestAndThenForgetsTheOriginal(boolean withUsers)
+            throws IOException {
+        archive("Orders");
+        restores("Orders");
+        try (ObjectStore objects = Archive.of(access).store()) {
+            ConfigCopies.write(
+                    new BackupStore(objects, ArchiveKeys.of(List.of(KEY))),
+                    0,
+                    TextFormat.parse(
+                            """
+                            cluster:1 users{version:1 text:'a-secret'}
+                            settings{version:1 values{key:'archives' value:'a=file:/a'}
+                              values{key:'encrypted-volumes' value:'true'} values{key:'audit' value:'all'}}
+                            """,
+                            ClusterConfig.class));
+        }
+        describe("rebuild{source_cluster:1 is_copy:true with_users:%s}".formatted(withUsers));
+
+        assertThat(run("backup rebuild --copy" + (withUsers ? " --users" : "")))
+                .as("%s", output)
+                .isZero();
+
+        String all = String.join("", requests);
+        assertThat(all).contains("audit").doesNotContain("archives", "encrypted-volumes");
+        assertThat(all.contains("a-secret")).isEqualTo(withUsers);
+        assertThat(changes.getLast()).contains("forget_original: true");
+    }
+
+    @Test
+    void aCopyRestoresTheChosenTablesToTheChosenTime() throws IOException {
+        archive("Orders", "Other");
+        restores("Orders");
+        describe("rebuild{source_cluster:1 is_copy:true tables:'Orders' at_ms:1}");
+
+        assertThat(run("backup rebuild --copy --table Orders --at 0000000000001"))
+                .as("%s", output)
+                .isZero();
+
+        assertThat(changes.getFirst()).contains("Orders", "time_ms: 1");
+        assertThat(String.join("", changes)).doesNotContain("Other");
+    }
+
+    @Test
+    void aCopyKeepsTheArchiveForAFailedTableAndSaysSo() throws IOException {
+        archive("Done", "Failed");
+        restores("Done");
+        describe("rebuild{source_cluster:1 is_copy:true}");
+
+        assertThat(run("backup rebuild --copy")).isEqualTo(1);
+
+        assertThat(String.join("", changes)).doesNotContain("forget_original");
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("kvasir backup forget");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "accepts_copy:true, --copy --table Typo, Typo",
+        "accepts_copy:true, --copy --at 15m --common, either",
+        "accepts_copy:true, --table Orders, need --copy",
+        "accepts_copy:false, --copy, level 12"
+    })
+    void aCopyThatCannotWorkChangesNothing(String status, String options, String reason)
+            throws IOException {
+        archive("Orders");
+        responses.put("DescribeBackupSetup", "cluster:2 " + status);
+
+        assertThat(run("backup rebuild " + options)).isEqualTo(2);
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains(reason);
+        assertThat(changes).isEmpty();
     }
 
     @Test
@@ -620,7 +701,7 @@ class BackupSetupCommandTest {
 
     private void describe(String rebuild) {
         String status =
-                "cluster:2 credentials_digest:'%s' key_ids:'%s' setup{archive:'backups' location:'%s' %s}"
+                "cluster:2 accepts_copy:true credentials_digest:'%s' key_ids:'%s' setup{archive:'backups' location:'%s' %s}"
                         .formatted(
                                 RecoveryFile.credentialsDigest(access, access.getKeys(0)),
                                 ArchiveKeys.of(access.getKeysList()).ids().getFirst(),

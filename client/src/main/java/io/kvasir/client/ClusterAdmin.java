@@ -306,6 +306,16 @@ public final class ClusterAdmin {
                 .getWasWithheld();
     }
 
+    /// Makes a copy of another cluster forget that cluster's archive, keys and credentials. Does
+    /// nothing if backups are not set up.
+    ///
+    /// @throws InvalidRequestException if the cluster's backups are its own
+    public BackupSetupStatus forgetOriginal() {
+        return calls.call(
+                BackupAdminGrpc.getChangeBackupSetupMethod(),
+                ChangeBackupSetupRequest.newBuilder().setForgetOriginal(true).build());
+    }
+
     /// Removes a stopped node that holds no replicas from the cluster.
     public Operation remove(String node) {
         return change(node, Change.REMOVE);

@@ -5,11 +5,13 @@ import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
 import io.kvasir.cli.option.WaitLimit;
+import io.kvasir.cli.terminal.Rollout;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.Backups;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
@@ -44,6 +46,28 @@ public final class BackupCommand {
 
     public BackupCommand(Screen screen) {
         this.screen = screen;
+    }
+
+    @Command(
+            name = "forget",
+            description = {
+                "Make a copy forget its original's archive, key and credentials.",
+                "`backup rebuild --copy` does this itself, once it has restored all tables."
+            },
+            mixinStandardHelpOptions = true)
+    void forget(@Mixin Connection connection) {
+        try (KvasirClient client = connection.open(SetupCommand.TIMEOUT)) {
+            var _ = forget(screen, client);
+        }
+    }
+
+    static BackupSetupStatus forget(Screen screen, KvasirClient client) {
+        BackupSetupStatus status = client.admin().forgetOriginal();
+        Rollout.print(screen, status.getRoutersList());
+        screen.out()
+                .println(
+                        "This cluster has no access to its original's archive, and takes no backups until `kvasir backup setup`.");
+        return status;
     }
 
     @Command(

@@ -48,6 +48,7 @@ public final class RebuildCommand implements Callable<Integer> {
     @Mixin private Connection connection;
     @Mixin private StoreCredentials credentials = new StoreCredentials();
     @Mixin private StoreTrust trust = new StoreTrust();
+    @Mixin private CopyOptions copy = new CopyOptions();
 
     @Parameters(paramLabel = "RECOVERY-FILE")
     private Path file;
@@ -57,12 +58,6 @@ public final class RebuildCommand implements Callable<Integer> {
             paramLabel = "ID",
             description = "The old cluster, if the file fits several.")
     private @Nullable String cluster;
-
-    @Option(
-            names = "--copy",
-            description =
-                    "Restore a copy of a cluster that keeps running, as in a drill. The copy takes no backups by itself.")
-    private boolean isCopy;
 
     @Option(
             names = "--common",
@@ -82,6 +77,7 @@ public final class RebuildCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Rebuild options = copy.parse(atCommon);
         RecoveryFile recovery = RecoveryFile.read(file);
         if (acceptsUnencrypted) {
             recovery.requireUnsealed();
@@ -94,13 +90,19 @@ public final class RebuildCommand implements Callable<Integer> {
             BackupSetupStatus status = client.admin().backupSetup();
             ArchivedCluster source = source(objects, recovery, status);
             int exitStatus =
-                    new RebuildRun(screen, client, source, plan(source), access.build(), status)
+                    new RebuildRun(
+                                    screen,
+                                    client,
+                                    source,
+                                    plan(source, options),
+                                    access.build(),
+                                    status)
                             .run(credentials.areGiven());
-            screen.out().print(CLIENTS);
-            if (isCopy) {
+            if (options.getIsCopy()) {
                 screen.out().println("The recovery file still stands for the original cluster.");
                 return exitStatus;
             }
+            screen.out().print(CLIENTS);
             screen.out()
                     .println(
                             "The recovery file stays valid. If the old disks are not erased, run: kvasir backup setup --rotate-key --new-credentials");
@@ -169,13 +171,11 @@ public final class RebuildCommand implements Callable<Integer> {
                 own.access().toBuilder().clearKeys().addAllKeys(archived.getKeysList()).build());
     }
 
-    private RebuildPlan plan(ArchivedCluster source) {
+    private RebuildPlan plan(ArchivedCluster source, Rebuild options) {
         return new RebuildPlan(
-                Rebuild.newBuilder()
+                options.toBuilder()
                         .setSourceCluster(source.id().value())
                         .setSourceWrittenAtMs(source.lastSeenMs())
-                        .setIsCopy(isCopy)
-                        .setAtCommon(atCommon)
                         .setAcceptsUnencrypted(acceptsUnencrypted)
                         .setLacksData(
                                 source.unfinishedFrom().isPresent()

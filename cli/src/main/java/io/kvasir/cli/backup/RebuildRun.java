@@ -17,6 +17,7 @@ import io.kvasir.client.InvalidRequestException;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.SystemTableNames;
@@ -75,6 +76,22 @@ final class RebuildRun {
     ///
     /// @param hasNewCredentials whether the operator has replaced those of the file
     int run(boolean hasNewCredentials) throws IOException, InterruptedException {
+        if (plan.wanted().getIsCopy() && !status.getAcceptsCopy()) {
+            throw new InvalidArgumentException(
+                    "--copy needs cluster level %s, at which a copy cannot change the archive; upgrade this cluster first"
+                            .formatted(Level.READ_ONLY_COPIES));
+        }
+        try {
+            return runSteps(hasNewCredentials);
+        } finally {
+            if (status.getSetup().getRebuild().getIsCopy()) {
+                screen.warn(
+                        "this copy may still hold its original's key and credentials; repeat the command, or run `kvasir backup forget`");
+            }
+        }
+    }
+
+    private int runSteps(boolean hasNewCredentials) throws IOException, InterruptedException {
         RebuildStep step = plan.next(observe());
         if (!(step instanceof RebuildStep.Finish || step instanceof RebuildStep.Reject)) {
             if (status.hasSetup()) {
@@ -90,14 +107,19 @@ final class RebuildRun {
                         attempt =
                                 attempt.tried(
                                         new RebuiltTables(screen, client, status.getSetup(), map)
-                                                .restore(plan.wanted().getAtCommon()));
+                                                .restore());
                 case RebuildStep.RestoreConfig(long usersVersion) -> {
                     restoreSettings(client.admin());
-                    restoreNames(client.admin(), source.archived().getSharedNamesList());
-                    restoreUsers(client.admin(), usersVersion);
+                    if (!stored.getIsCopy()) {
+                        restoreNames(client.admin(), source.archived().getSharedNamesList());
+                    }
+                    if (!stored.getIsCopy() || stored.getWithUsers()) {
+                        restoreUsers(client.admin(), usersVersion);
+                    }
                     attempt = attempt.configured();
                 }
                 case RebuildStep.Finish finish -> {
+                    forgetOriginal();
                     return report(finish);
                 }
                 case RebuildStep.Reject(String reason) ->
@@ -117,9 +139,11 @@ final class RebuildRun {
             return new RebuildState.Overtaken();
         }
         if (status.hasSetup()) {
-            boolean changesMoment = stored.getAtCommon() != plan.wanted().getAtCommon();
             return new RebuildState.Begun(
-                    stored, changesMoment && hasTables(), usersVersion, attempt);
+                    stored,
+                    plan.otherOption(stored).isPresent() && hasTables(),
+                    usersVersion,
+                    attempt);
         }
         // The time comes first, so that the archive is read once more after the watch has ended.
         Duration watched = Duration.ofNanos(System.nanoTime() - beganNanos);
@@ -144,6 +168,7 @@ final class RebuildRun {
         config =
                 ConfigCopies.newest(source.store(), source.id().value())
                         .orElse(ClusterConfig.getDefaultInstance());
+        RebuiltTables.requireChosen(map, plan.wanted());
         screen.out().println("Rebuilding cluster " + source + ".");
         source.historyMismatch()
                 .ifPresent(mismatch ->
@@ -176,7 +201,7 @@ final class RebuildRun {
                 isFirst
                         ? source.archived().getSetup().toBuilder().clearRevision()
                         : status.getSetup().toBuilder().addKeys(currentKey());
-        if (isFirst && progress.getIsCopy()) {
+        if (progress.getIsCopy()) {
             next.setRecoveryDays(0).setSkipsSchedule(true);
         }
         status =
@@ -193,6 +218,15 @@ final class RebuildRun {
         attempt = attempt.stored();
         if (isFirst) {
             Rollout.print(screen, status.getRoutersList());
+        }
+    }
+
+    /// A copy that release 0.6.0 made may have moved to an archive of its own, which must stay.
+    private void forgetOriginal() {
+        if (stored.getIsCopy()
+                && stored.getStage() == Rebuild.Stage.COMPLETE
+                && access.getLocation().equals(status.getSetup().getLocation())) {
+            status = BackupCommand.forget(screen, client);
         }
     }
 
@@ -248,6 +282,11 @@ final class RebuildRun {
         Map<String, String> settings = new TreeMap<>(config.getSettings().getValuesMap());
         if (stored.getIsCopy()) {
             settings.remove(ClusterSetting.BACKUP_SCHEDULE.key());
+            settings.remove(ClusterSetting.ARCHIVES.key());
+        }
+        if (Boolean.parseBoolean(settings.remove(ClusterSetting.ENCRYPTED_VOLUMES.key()))) {
+            screen.warn(
+                    "encrypted-volumes described the old disks; if the new ones are encrypted too, run `kvasir setting set encrypted-volumes=true`");
         }
         admin.settings()
                 .getSettingsList()

@@ -8,6 +8,7 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableDescription;
 import io.kvasir.model.cluster.ClusterId;
+import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
 import io.kvasir.model.table.SystemTableNames;
@@ -17,6 +18,7 @@ import io.kvasir.model.table.managed.RestoreSummary;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.proto.v1.BackupSetup.Rebuild;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
 import io.kvasir.proto.v1.MapUpdate;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
@@ -38,16 +41,46 @@ import java.util.stream.Collectors;
 /// ordinary restore leaves out. Only the map is authenticated, so all that decides access to a
 /// table comes from there: its name, tags and resource policy.
 record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapUpdate map) {
-    RebuildState.Tables restore(boolean atCommon) throws IOException, InterruptedException {
-        List<Table> tables =
-                map.getTablesList().stream()
-                        .map(ClusterCodec::fromWire)
-                        .filter(table ->
-                                table.state() != Table.State.DELETING
-                                        && !SystemTableNames.contains(table.name().value()))
-                        .toList();
+    /// The tables that the options choose. A table that is newer than their time is left out.
+    private static List<Table> chosen(MapUpdate map, Rebuild options) {
+        Set<String> names = Set.copyOf(options.getTablesList());
+        return map.getTablesList().stream()
+                .map(ClusterCodec::fromWire)
+                .filter(table ->
+                        table.state() != Table.State.DELETING
+                                && !SystemTableNames.contains(table.name().value()))
+                .filter(table -> names.isEmpty() || names.contains(table.name().value()))
+                .filter(table -> table.createdAt().toEpochMilli() <= timeMs(options))
+                .toList();
+    }
+
+    private static long timeMs(Rebuild options) {
+        return options.hasAtMs() ? options.getAtMs() : Long.MAX_VALUE;
+    }
+
+    /// @throws InvalidArgumentException if the options name a table that cannot be restored
+    static void requireChosen(MapUpdate map, Rebuild options) {
+        Set<String> unknown = new TreeSet<>(options.getTablesList());
+        chosen(map, options).forEach(table -> unknown.remove(table.name().value()));
+        if (!unknown.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "--table names %s, which the original does not have%s"
+                            .formatted(
+                                    String.join(", ", unknown),
+                                    options.hasAtMs() ? ", or created after --at" : ""));
+        }
+    }
+
+    RebuildState.Tables restore() throws IOException, InterruptedException {
+        Rebuild options = setup.getRebuild();
+        List<Table> tables = chosen(map, options);
+        if (options.hasAtMs() && options.getTablesCount() == 0) {
+            screen.warn(
+                    "the copy lacks the tables that were created or deleted after "
+                            + TimeText.shown(options.getAtMs()));
+        }
         // Finished tables stay in the plan, so that a repeat selects the same common moment.
-        RestorePlan plan = plan(tables, atCommon);
+        RestorePlan plan = plan(tables, options);
         List<String> due =
                 tables.stream().filter(this::isDue).map(table -> table.name().value()).toList();
         var _ = new TableRestores(screen, new Output(), false).all(client, plan.only(due));
@@ -62,6 +95,10 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                 if (isDue(table) && !finish(table, source)) {
                     unfinished.add(table.id());
                 }
+            } else if (plan.later().contains(table.name().value())) {
+                screen.err()
+                        .println("error: table " + table.name() + " is archived only after --at");
+                isComplete = false;
             } else if (table.managed().declinesRecovery()) {
                 screen.warn(
                         "table "
@@ -83,7 +120,7 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         return RebuildPlan.isDue(setup.getRebuild(), table.id());
     }
 
-    private RestorePlan plan(List<Table> tables, boolean atCommon) {
+    private RestorePlan plan(List<Table> tables, Rebuild options) {
         List<Backup> allBackups =
                 client.backups()
                         .list(
@@ -125,15 +162,28 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                         allRecoverable.stream()
                                 .filter(each -> isWanted.test(each.getTableId(), each.getTable()))
                                 .toList(),
-                        Long.MAX_VALUE,
-                        atCommon);
-        if (!plan.isConsistent()) {
+                        timeMs(options),
+                        options.getAtCommon());
+        warnOfTimes(plan, options);
+        return plan;
+    }
+
+    private void warnOfTimes(RestorePlan plan, Rebuild options) {
+        if (options.hasAtMs()) {
+            plan.sources().values().stream()
+                    .filter(source -> source.getTimeMs() != options.getAtMs())
+                    .forEach(source ->
+                            screen.warn(
+                                    "table %s is restored to %s, its last archived state before --at"
+                                            .formatted(
+                                                    source.getTable(),
+                                                    TimeText.shown(source.getTimeMs()))));
+        } else if (!plan.isConsistent()) {
             screen.warn(
                     "the tables are restored to different times, so a transaction across them may be incomplete; to get one moment instead, rebuild into a new cluster with --common --cluster "
                             + new ClusterId(setup.getRebuild().getSourceCluster())
                             + " before clients write here");
         }
-        return plan;
     }
 
     /// A cluster that was lost soon after its own rebuild may not have archived a table yet. The

@@ -2,6 +2,7 @@ package io.kvasir.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.PinsOnlyStore;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.ArchiveLocation;
@@ -127,6 +128,9 @@ public final class SetupCommand implements Callable<Integer> {
         Path pending = Path.of(file + ".new");
         try (KvasirClient client = connection.open(TIMEOUT)) {
             BackupSetupStatus before = client.admin().backupSetup();
+            if (before.getSetup().getRebuild().getIsCopy()) {
+                throw new InvalidArgumentException(PinsOnlyStore.REASON);
+            }
             List<BackupSetup> files = read(before, pending, file);
             BackupSetup setup = wanted(before, files);
             Archive.of(setup).store().close();
@@ -221,10 +225,8 @@ public final class SetupCommand implements Callable<Integer> {
         return found;
     }
 
-    /// A copy has the file's keys too, but the file still stands for the cluster that it copied.
     private static boolean succeeds(BackupSetupStatus status, RecoveryFile file) {
         return status.getSetup().hasRebuild()
-                && !status.getSetup().getRebuild().getIsCopy()
                 && !Collections.disjoint(
                         ArchiveKeys.of(file.access().getKeysList()).ids(), status.getKeyIdsList());
     }

@@ -56,7 +56,7 @@ class RevertedMachineIT {
         }
         try (LoopbackMachine machine = new LoopbackMachine(home.resolve("new"))) {
             start(machine, LoopbackMachine.firstStart(ports));
-            machine.ok("kvasir backup rebuild --copy " + file);
+            machine.ok("kvasir backup rebuild --copy --users " + file);
 
             assertThat(machine.ok("kvasir table list")).doesNotContain("Mistake");
             assertThat(machine.ok("kvasir item scan Orders"))

@@ -14,6 +14,7 @@ import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.DirectoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.cli.Kvasir;
@@ -459,6 +460,41 @@ class ClusterConfigIT {
             assertThat(run("backup confirm --recovery-file @/file")).contains("all secrets again");
             await().atMost(TIMEOUT).until(archived, users -> users.contains(fresh.secret()));
         }
+    }
+
+    @Test
+    @Tag("soak")
+    void aCopyLeavesTheArchiveAsItWasAndKeepsNoSecretOfIt() throws Exception {
+        try (KvasirClient client = client("a", OWNER)) {
+            client.createTable("Orders", KeySchema.of("id", KeyType.S));
+            client.put(PutItem.into("Orders", Item.of("id", AttributeValue.of("1"))));
+            run("backup setup @/archive --no-schedule --recovery-file @/recovery");
+            backUp(client);
+        }
+        assertThat(run(2, "backup forget")).contains("no copy");
+        lose("a", "b", "node", "cp");
+        List<ObjectStore.Entry> before = archivedExceptPins();
+        start("cp", "node", "a", "b");
+
+        run("backup rebuild @/recovery --copy --table Orders");
+
+        assertThat(run("item get Orders id=1")).contains("1");
+        assertThat(archivedExceptPins()).isEqualTo(before);
+        String key =
+                RecoveryFile.read(directory.resolve("recovery"))
+                        .access()
+                        .getKeys(0)
+                        .toString(StandardCharsets.ISO_8859_1);
+        assertThat(directory.resolve("b/map.config"))
+                .content(StandardCharsets.ISO_8859_1)
+                .doesNotContain(key);
+        run("backup forget");
+        run("backup setup @/own --recovery-file @/own-recovery");
+    }
+
+    private List<ObjectStore.Entry> archivedExceptPins() throws IOException {
+        return new DirectoryObjectStore(directory.resolve("archive"))
+                .list("").stream().filter(each -> !each.key().contains("/pins/")).toList();
     }
 
     private static void backUp(KvasirClient client) {

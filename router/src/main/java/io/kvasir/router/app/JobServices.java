@@ -81,6 +81,10 @@ final class JobServices {
     private final TableAdmin tables;
     private final String region;
     private volatile Archives opened = Archives.NONE;
+
+    /// The archives for exports, imports and bulk jobs. They exclude that of a copy's original.
+    private volatile Archives own = Archives.NONE;
+
     private volatile Sources sources =
             new Sources(
                     List.of(),
@@ -109,7 +113,8 @@ final class JobServices {
                         new TableJobStore(core.data(), core.tables(), new ChangeLists(core)::list),
                         clock,
                         new CommonLevel(core.controlPlane()));
-        Archives archives = parts.add(Archives.following(() -> opened));
+        Archives archives = Archives.following(() -> own);
+        parts.add(() -> opened.close());
         backups = parts.add(new Backups(core, data, jobs, clock));
         runner = new JobRunner(jobs);
         backups.useSchedule(config.jobs().backupSchedule());
@@ -192,6 +197,8 @@ final class JobServices {
             backups.use(next, from.held());
             unused = opened;
             opened = next;
+            boolean isCopy = from.held().getActive().getRebuild().getIsCopy();
+            own = new Archives(next.all().stream().skip(isCopy ? 1 : 0).toList());
             sources = from;
         } finally {
             unused.close();

@@ -5,6 +5,7 @@ import io.grpc.Deadline;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.PinsOnlyStore;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.Archives;
@@ -58,6 +59,10 @@ import org.slf4j.LoggerFactory;
 /// that is only proposed. A proposal whose router died is therefore harmless, and the next change
 /// replaces it.
 ///
+/// A *copy* of another cluster takes the same steps, but they only read the archive. Its setup
+/// never becomes an ordinary one, which would write with the original's keys, and is deleted once
+/// the tables are restored.
+///
 /// Example: two operators rotate the key at once. The second proposal replaces the first, whose
 /// activation then fails. Only the second operator is told that the new recovery file is valid.
 ///
@@ -77,6 +82,8 @@ public record BackupSetupEditor(
     public BackupSetupStatus describe() {
         return status(HeldArchive.parse(secrets.read(CALL_TIMEOUT))).toBuilder()
                 .setAcceptsAuthorities(acceptsAuthorities())
+                .setAcceptsCopy(
+                        new CommonLevel(core.controlPlane()).get().has(Level.READ_ONLY_COPIES))
                 .build();
     }
 
@@ -124,6 +131,9 @@ public record BackupSetupEditor(
                             "location", valid.getLocation(),
                             "keyId", ArchiveKeys.of(valid.getKeysList()).ids().getFirst(),
                             "recoveryDays", valid.getRecoveryDays()));
+            if (valid.getRebuild().getIsCopy()) {
+                return changeCopy(before, valid, caller);
+            }
             boolean isInPlace = isInPlace(valid, before.getActive(), setting.get());
             BackupSetup next =
                     before.hasActive()
@@ -148,6 +158,38 @@ public record BackupSetupEditor(
         }
     }
 
+    private BackupSetupStatus changeCopy(HeldBackupSetup before, BackupSetup next, Caller caller) {
+        require(
+                setting.get().stream().noneMatch(entry -> hasLocation(entry, next)),
+                "the setting archives names the original's archive, which a copy must not change; remove that entry");
+        HeldBackupSetup proposal = before.toBuilder().setProposed(next).build();
+        try {
+            var _ = replace(before, proposal);
+            requirePassed(share(caller.deadline(), 2));
+        } catch (RuntimeException e) {
+            quietly(() -> replace(proposal, before.toBuilder().clearProposed().build()));
+            throw e;
+        }
+        return commit(proposal, HeldBackupSetup.newBuilder().setActive(next).build());
+    }
+
+    /// Deletes the setup of a copy, or the proposal that an interrupted one has left.
+    public BackupSetupStatus forgetOriginal(Consumer<Map<String, ?>> audit) {
+        HeldBackupSetup before = HeldArchive.parse(secrets.read(CALL_TIMEOUT));
+        BackupSetupStatus status = status(before);
+        if (entry(before).isEmpty()) {
+            return status;
+        }
+        BackupSetup setup = before.hasActive() ? before.getActive() : before.getProposed();
+        require(setup.getRebuild().getIsCopy(), "this cluster is no copy; its backups are its own");
+        audit.accept(Map.of("forgets", setup.getLocation()));
+        return commit(before, HeldBackupSetup.getDefaultInstance());
+    }
+
+    private BackupSetupStatus commit(HeldBackupSetup before, HeldBackupSetup after) {
+        return status(after).toBuilder().addAllRouters(replace(before, after)).build();
+    }
+
     /// Keeps an earlier recovery file from rebuilding the old data unnoticed. This may fail,
     /// because a broken store is a reason to move.
     private boolean markMoved(BackupSetup old) {
@@ -157,12 +199,16 @@ public record BackupSetupEditor(
         return true;
     }
 
-    private static BackupSetup validated(BackupSetup wanted, BackupSetup active) {
+    static BackupSetup validated(BackupSetup wanted, BackupSetup active) {
         if (!wanted.getRevision().equals(active.getRevision())) {
             throw new RequestFailedException(
                     ErrorCode.CONDITION_FAILED,
                     "another change of the backup setup came first; repeat the command");
         }
+        boolean isCopy = active.getRebuild().getIsCopy();
+        require(
+                active.getKeysCount() == 0 || wanted.getRebuild().getIsCopy() == isCopy,
+                isCopy ? PinsOnlyStore.REASON : "a cluster with backups cannot become a copy");
         List<ByteString> keys =
                 Stream.concat(wanted.getKeysList().stream(), active.getKeysList().stream())
                         .distinct()
@@ -261,7 +307,8 @@ public record BackupSetupEditor(
         archived.getKeysList().stream()
                 .filter(key -> !next.getKeysList().contains(key))
                 .forEach(all::addKeys);
-        return (archived.hasRebuild() ? all.setRebuild(archived.getRebuild()) : all).build();
+        boolean isSuccessor = archived.hasRebuild() && !archived.getRebuild().getIsCopy();
+        return (isSuccessor ? all.setRebuild(archived.getRebuild()) : all).build();
     }
 
     /// Rejects a setup that would lose access to backups.

@@ -91,6 +91,14 @@ public final class HeldArchive implements Consumer<Map<String, ByteString>> {
 
     private String test(BackupSetup proposed) {
         try (Archives opened = open(proposed)) {
+            if (proposed.getRebuild().getIsCopy()) {
+                BackupStore store = marks(opened, proposed).archive();
+                return new ArchiveMarks(store, proposed.getRebuild().getSourceCluster())
+                                .list()
+                                .hasSetup()
+                        ? ""
+                        : "does not find the original's backups; a directory must be shared by all machines";
+            }
             return probe(opened, proposed).test()
                     ? ""
                     : "does not see what `kvasir backup setup` wrote to the archive; a directory must be shared by all machines";

@@ -29,11 +29,14 @@ public record BackupAdminService(
                 .blocking(
                         BackupAdminGrpc.getChangeBackupSetupMethod(),
                         (request, caller) ->
-                                enabled()
-                                        .change(
-                                                request.getSetup(),
-                                                caller,
-                                                ConfigurationService.audit(caller)))
+                                request.getForgetOriginal()
+                                        ? enabled()
+                                                .forgetOriginal(ConfigurationService.audit(caller))
+                                        : enabled()
+                                                .change(
+                                                        request.getSetup(),
+                                                        caller,
+                                                        ConfigurationService.audit(caller)))
                 .blocking(BackupAdminGrpc.getSealArchiveMethod(), backups::sealArchive)
                 .blocking(BackupAdminGrpc.getDescribeSealMethod(), backups::describeSeal)
                 .blocking(

@@ -47,6 +47,20 @@ class BackupSetupEditorTest {
     }
 
     @Test
+    void aCopyNeverBecomesAnOrdinarySetupNorTheReverse() {
+        var own = BackupSetup.newBuilder().setArchive("a").addKeys(ArchiveKeys.generate()).build();
+        var copy =
+                own.toBuilder()
+                        .setRebuild(BackupSetup.Rebuild.newBuilder().setIsCopy(true))
+                        .build();
+
+        assertThatThrownBy(() -> BackupSetupEditor.validated(own, copy))
+                .hasMessageContaining("kvasir backup forget");
+        assertThatThrownBy(() -> BackupSetupEditor.validated(copy, own))
+                .hasMessageContaining("cannot become a copy");
+    }
+
+    @Test
     void tellsTheBucketsOfTwoStoresApart() {
         assertThat(isInPlace("backups", "s3://b/p?endpoint=http://two")).isFalse();
         assertThatThrownBy(() -> isInPlace("main", "s3://b/p?endpoint=http://two"))

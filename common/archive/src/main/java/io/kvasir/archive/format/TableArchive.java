@@ -483,6 +483,10 @@ public final class TableArchive {
         archive.mark(pins + BackupStore.hex(version) + "-" + BackupStore.hex(untilMs));
     }
 
+    static boolean isPin(String key) {
+        return key.matches("recovery/[^/]+/pins/[0-9a-f]{16}-[0-9a-f]{16}");
+    }
+
     public void deleteSuperseded(Timeline timeline) {
         timeline.superseded().forEach(span -> archive.delete(name(span)));
     }

@@ -5,6 +5,9 @@ import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.proto.v1.BackupSetup.Rebuild;
 import io.kvasir.proto.v1.BackupSetup.Rebuild.Stage;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /// The steps of `kvasir backup rebuild`, which restores a lost cluster into a new one (decision
 /// 58).
@@ -19,7 +22,8 @@ import java.time.Duration;
 ///   client works before the tables are recorded.
 /// - `CONFIGURED`: only the failed tables are tried again. Restoring the users again could revive a
 ///   key that was removed since.
-/// - `COMPLETE`: nothing is changed. The recovery file now stands for the new cluster.
+/// - `COMPLETE`: nothing is changed. The recovery file now stands for the new cluster. A copy
+///   forgets the archive instead, and with it this progress.
 ///
 /// Of two commands at once, the one that sees the other's change stops. The setup and the users are
 /// replaced only in the version that was observed, so a command that has stalled undoes nothing
@@ -58,7 +62,9 @@ public record RebuildPlan(Rebuild wanted) {
     private RebuildStep begin(RebuildState.Fresh fresh) {
         if (fresh.hasTables()) {
             return new RebuildStep.Reject(
-                    "this cluster has tables; rebuild into a new cluster, because its users would be replaced");
+                    wanted.getIsCopy()
+                            ? "this cluster has tables; copy into a new cluster. A copy that has finished needs no repeat"
+                            : "this cluster has tables; rebuild into a new cluster, because its users would be replaced");
         }
         if (wanted.getIsCopy()) {
             return new RebuildStep.Store(wanted);
@@ -77,15 +83,15 @@ public record RebuildPlan(Rebuild wanted) {
     private RebuildStep resume(RebuildState.Begun begun) {
         Rebuild stored = begun.stored();
         if (stored.getIsCopy() != wanted.getIsCopy()) {
-            return changed("--copy", wanted.getIsCopy());
+            return changed(given("--copy", stored.getIsCopy()));
         }
-        if (stored.getAtCommon() != wanted.getAtCommon()) {
+        Optional<String> other = otherOption(stored);
+        if (other.isPresent()) {
             // A first attempt with --common restores nothing if the tables have no moment in
             // common.
             return stored.getStage() == Stage.STARTED && !begun.hasTables()
-                    ? new RebuildStep.Store(
-                            stored.toBuilder().setAtCommon(wanted.getAtCommon()).build())
-                    : changed("--common", wanted.getAtCommon());
+                    ? new RebuildStep.Store(withOptions(stored))
+                    : changed(other.get());
         }
         if (stored.getAcceptsUnencrypted() != wanted.getAcceptsUnencrypted()
                 && stored.getStage() != Stage.COMPLETE) {
@@ -130,11 +136,40 @@ public record RebuildPlan(Rebuild wanted) {
                 : new RebuildStep.Finish(stored, false);
     }
 
+    /// Describes an option with which the stored rebuild began, if this command has another.
+    public Optional<String> otherOption(Rebuild stored) {
+        List<String> own = options(wanted);
+        return options(stored).stream().filter(option -> !own.contains(option)).findFirst();
+    }
+
+    private static List<String> options(Rebuild rebuild) {
+        return List.of(
+                given("--common", rebuild.getAtCommon()),
+                given("--users", rebuild.getWithUsers()),
+                rebuild.hasAtMs()
+                        ? "with --at " + Instant.ofEpochMilli(rebuild.getAtMs())
+                        : "without --at",
+                rebuild.getTablesCount() > 0
+                        ? "with --table " + String.join(" --table ", rebuild.getTablesList())
+                        : "without --table");
+    }
+
+    private static String given(String option, boolean isGiven) {
+        return (isGiven ? "with " : "without ") + option;
+    }
+
+    private Rebuild withOptions(Rebuild stored) {
+        return wanted.toBuilder()
+                .setSourceWrittenAtMs(stored.getSourceWrittenAtMs())
+                .setLacksData(stored.getLacksData())
+                .build();
+    }
+
     /// A repeat keeps the tables that are restored, so another option would only seem to apply.
-    private RebuildStep changed(String option, boolean isGiven) {
+    private RebuildStep changed(String option) {
         return new RebuildStep.Reject(
-                "this cluster's rebuild began %s %s; repeat it that way, or rebuild into a new cluster with --cluster %s"
-                        .formatted(isGiven ? "without" : "with", option, source()));
+                "this cluster's rebuild began %s; repeat it that way, or rebuild into a new cluster with --cluster %s"
+                        .formatted(option, source()));
     }
 
     private ClusterId source() {

@@ -16,7 +16,7 @@ public sealed interface RebuildState {
             implements RebuildState {}
 
     /// @param stored the progress that this command has read or stored last
-    /// @param hasTables needed only if `stored` differs from the plan in `--common`
+    /// @param hasTables needed only if `stored` differs from the plan in an option
     /// @param usersVersion read before the setup, and needed only once `attempt` has its tables
     record Begun(Rebuild stored, boolean hasTables, long usersVersion, Attempt attempt)
             implements RebuildState {}

@@ -1,5 +1,6 @@
 package io.kvasir.jobs.backup;
 
+import io.kvasir.archive.format.PinsOnlyStore;
 import io.grpc.Deadline;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
@@ -251,7 +252,11 @@ public final class Backups implements AutoCloseable {
         threads.repeat(
                 "archive the partition map, users and settings",
                 Duration.ofSeconds(1),
-                () -> copier.copy(core.map(), config.get(), () -> open.rereadDefault()));
+                () -> {
+                    if (!open.isOriginal("")) {
+                        copier.copy(core.map(), config.get(), () -> open.rereadDefault());
+                    }
+                });
         startChecks(new MarkWriter(router, core, context));
     }
 
@@ -329,6 +334,7 @@ public final class Backups implements AutoCloseable {
     }
 
     public SealStatus sealArchive(SealRequest request, Caller caller) {
+        requireOwn(request.getArchive());
         return write(
                 caller,
                 () -> {
@@ -350,7 +356,15 @@ public final class Backups implements AutoCloseable {
         return read(caller, () -> points.resolve(source, caller.deadline()));
     }
 
+    /// The store would reject a job's writes too, but the job would keep trying.
+    private void requireOwn(String archive) {
+        if (open.isOriginal(archive)) {
+            throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, PinsOnlyStore.REASON);
+        }
+    }
+
     public CreateBackupResponse createBackup(CreateBackupRequest request, Caller caller) {
+        requireOwn(request.getArchive());
         List<Backup> started =
                 write(
                         caller,
@@ -433,6 +447,7 @@ public final class Backups implements AutoCloseable {
                         caller,
                         () -> {
                             Backup backup = onDemand.describe(request.getId());
+                            requireOwn(backup.getArchive());
                             if (restores.isReading(backup.getId())) {
                                 throw new RequestFailedException(
                                         ErrorCode.BACKUP_IN_USE,
@@ -489,6 +504,7 @@ public final class Backups implements AutoCloseable {
         String archive =
                 context.archive(
                         request.getArchive().isEmpty() ? live.archive() : request.getArchive());
+        requireOwn(archive);
         int unchanged = live.hasRecovery() ? live.days() : DAYS_MAX;
         var enabled =
                 managed.enableRecovery(

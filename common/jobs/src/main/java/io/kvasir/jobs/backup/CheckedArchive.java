@@ -111,7 +111,10 @@ final class CheckedArchive {
 
     /// @throws UncheckedIOException if this router must not write to the archive
     void requireUsable() {
-        if (!isClaimed && view.getMismatch().isEmpty() && cluster.getAsLong() != 0) {
+        if (!isOriginal()
+                && !isClaimed
+                && view.getMismatch().isEmpty()
+                && cluster.getAsLong() != 0) {
             var _ = check(true);
         }
         String mismatch = view.getMismatch();
@@ -125,7 +128,8 @@ final class CheckedArchive {
     /// Checks the archive if that is due. Called by one thread. Only the default archive is marked
     /// unasked, because another may be a source of imports.
     void poll(Writer writer) {
-        if (!isDefault && !isClaimed && !unguarded.isEncrypted() && view.getMismatch().isEmpty()) {
+        boolean isUnused = !isDefault && !isClaimed && !unguarded.isEncrypted();
+        if (isOriginal() || (isUnused && view.getMismatch().isEmpty())) {
             wasTried = true;
             return;
         }
@@ -165,6 +169,11 @@ final class CheckedArchive {
                                 2 * pauseNanos, isWell ? PAUSE_NANOS_MAX : BLOCKED_PAUSE_NANOS_MAX)
                         : PAUSE_NANOS_MIN;
         dueNanos = nanoTime.getAsLong() + pauseNanos;
+    }
+
+    /// A copy has no marks in the archive of its original.
+    private boolean isOriginal() {
+        return setup.filter(held -> held.getRebuild().getIsCopy()).isPresent();
     }
 
     private ArchiveMarks marks() {

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.PinsOnlyStore;
 import io.kvasir.archive.format.ReadAhead;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
@@ -68,7 +70,9 @@ record OpenArchives(
                             boolean isBucket = !(archive.store() instanceof MountedDirectory);
                             BackupStore store =
                                     isFirst && setup.isPresent()
-                                            ? new BackupStore(archive.store(), ArchiveKeys.of(keys))
+                                            ? new BackupStore(
+                                                    limited(archive.store(), held),
+                                                    ArchiveKeys.of(keys))
                                             : BackupStore.of(archive);
                             ArchiveSeal seal = seal(archive, setup.filter(_ -> isFirst), jobs);
                             if (store.isEncrypted()) {
@@ -138,6 +142,19 @@ record OpenArchives(
                                 .toBuilder()
                                 .setVerdict(HealthReport.Verdict.HEALTHY)
                                 .build());
+    }
+
+    private static ObjectStore limited(ObjectStore store, HeldBackupSetup held) {
+        return held.getActive().getRebuild().getIsCopy() ? new PinsOnlyStore(store) : store;
+    }
+
+    /// Whether this cluster is a copy, and an archive is that of its original.
+    ///
+    /// @param archive empty for the default
+    boolean isOriginal(String archive) {
+        return setup.filter(held -> held.getRebuild().getIsCopy())
+                .filter(held -> archive.isEmpty() || archive.equals(held.getArchive()))
+                .isPresent();
     }
 
     /// See [CheckedArchive#latest].

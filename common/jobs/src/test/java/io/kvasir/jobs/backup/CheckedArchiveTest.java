@@ -10,12 +10,19 @@ import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.Heartbeats;
 import io.kvasir.archive.format.Heartbeats.Beat;
 import io.kvasir.archive.format.MapCopies;
+import io.kvasir.archive.format.PinsOnlyStore;
+import io.kvasir.archive.format.TableArchive;
+import io.kvasir.archive.store.Archive;
+import io.kvasir.archive.store.Archives;
 import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.archive.store.ObjectStore;
+import io.kvasir.jobs.Jobs;
+import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.model.Versions;
 import io.kvasir.model.table.managed.Recovery;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.internal.v1.RecoveryGap;
 import io.kvasir.proto.internal.v1.RecoveryJobState;
 import io.kvasir.proto.v1.BackupSetup;
@@ -24,6 +31,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -88,6 +96,32 @@ class CheckedArchiveTest {
                 marks.list(),
                 new Writer(new Beat("router", 60_001, true), Optional.empty(), false));
         assertThat(marks.readSetup().getWrittenAtMs()).isEqualTo(60_001);
+    }
+
+    @Test
+    void aCopyWritesOnlyPinsToTheArchiveOfItsOriginal() throws IOException {
+        MapCopies.write(router(NEW).store(), 0, MAP);
+        List<ObjectStore.Entry> before = objects.list("");
+        var held = HeldBackupSetup.newBuilder();
+        held.getActiveBuilder().setArchive("main").addKeys(NEW).getRebuildBuilder().setIsCopy(true);
+        OpenArchives open =
+                OpenArchives.of(
+                        Archives.of(new Archive("main", objects, Optional.empty())),
+                        held.build(),
+                        () -> CLUSTER + 1,
+                        new Jobs(new MemoryJobStore(), InstantSource.system()));
+        CheckedArchive copy = open.checked().getFirst();
+
+        copy.poll(new Writer(new Beat("copy", 2, true), Optional.of(List.of()), true));
+        new TableArchive(copy.store(), "table").pin(1, 2);
+
+        assertThat(copy.allowsJobs()).isTrue();
+        assertThatThrownBy(() -> MapCopies.write(copy.store(), 1, MAP))
+                .hasMessageContaining("is a copy");
+        assertThatThrownBy(() -> new PinsOnlyStore(objects).delete(before.getFirst().key()))
+                .hasMessageContaining("is a copy");
+        assertThat(objects.list("maps/")).isEqualTo(before);
+        assertThat(objects.list("recovery/table/pins/")).hasSize(1);
     }
 
     @Test
