@@ -250,6 +250,11 @@ public final class BackupCatalog {
                         TableReader.FIRST));
     }
 
+    /// Returns the id of a backup's key, if this store lacks it.
+    public Optional<String> missingKey(String id) {
+        return archive.keyIdOf(manifestName(id)).filter(key -> !archive.keyIds().contains(key));
+    }
+
     /// Deletes a backup, and the expired tombstones of others. Safe to repeat.
     public void delete(String id, long nowMs) {
         deleteAlone(id, nowMs);

@@ -1,7 +1,7 @@
 package io.kvasir.jobs.backup;
 
-import io.kvasir.archive.format.PinsOnlyStore;
 import io.grpc.Deadline;
+import io.kvasir.archive.format.PinsOnlyStore;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
@@ -448,6 +448,7 @@ public final class Backups implements AutoCloseable {
                         () -> {
                             Backup backup = onDemand.describe(request.getId());
                             requireOwn(backup.getArchive());
+                            onDemand.requireKey(backup);
                             if (restores.isReading(backup.getId())) {
                                 throw new RequestFailedException(
                                         ErrorCode.BACKUP_IN_USE,

@@ -182,6 +182,20 @@ public final class OnDemandBackups {
         }
     }
 
+    /// The backups of a cluster with another key look damaged, which invites their deletion.
+    void requireKey(Backup backup) {
+        if (!backup.hasTable()) {
+            context.catalog(backup.getArchive())
+                    .missingKey(backup.getId())
+                    .ifPresent(key -> {
+                        throw new RequestFailedException(
+                                ErrorCode.PRECONDITION_FAILED,
+                                "backup %s is encrypted with the key %s, which this cluster lacks, so it may be another's; if not, delete backups/%1$s/ and backup-data/%1$s/ in the archive"
+                                        .formatted(backup.getId(), key));
+                    });
+        }
+    }
+
     Backup delete(Backup backup, Caller caller) {
         BackupJobState deleted =
                 BackupJobState.newBuilder()

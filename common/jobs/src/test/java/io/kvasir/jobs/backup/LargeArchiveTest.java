@@ -1,6 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.BackupCatalog;
@@ -97,6 +98,23 @@ class LargeArchiveTest {
                 .map(Backup::getId)
                 .isEqualTo(rare)
                 .isNotEmpty();
+    }
+
+    @Test
+    void onlyABackupWithAnotherClustersKeyIsProtectedFromDeletion() {
+        String foreign = BackupCatalog.newId(1, context.random());
+        new BackupCatalog(new BackupStore(bucket, ArchiveKeys.of(List.of(ArchiveKeys.generate()))))
+                .commit(
+                        BackupManifest.newBuilder()
+                                .setBackup(Backup.newBuilder().setId(foreign))
+                                .build());
+        String damaged = backUp("main", 2, "Orders");
+        bucket.put("backups/" + damaged + "/manifest", new byte[1]);
+        OnDemandBackups backups = new OnDemandBackups(context);
+
+        backups.requireKey(backups.describe(damaged));
+        assertThatThrownBy(() -> backups.requireKey(backups.describe(foreign)))
+                .hasMessageContaining("which this cluster lacks");
     }
 
     @Test
