@@ -153,7 +153,10 @@ final class ArchiveSeal implements PlainObjects {
                     boolean isPlain = state.getStage() == Stage.PLAIN;
                     return isPlain || (isRequested && state.getStage() == Stage.SEALED)
                             ? begun.setAwaitsWriters(isPlain).build()
-                            : state;
+                            // An update makes the job due at once, so its wait starts anew.
+                            : state.toBuilder()
+                                    .setAwaitsWriters(state.getStage() == Stage.SEALING)
+                                    .build();
                 });
         cached = Optional.empty();
     }

@@ -67,11 +67,15 @@ class ArchiveSealTest {
     private void work(int duration) {
         for (int i = 0; i < duration; i++, seconds++) {
             seal.poll();
-            jobs.list(ArchiveSeal.KIND, "").stream()
-                    .filter(job -> job.isDueAt(jobs.now()))
-                    .flatMap(job -> jobs.acquire(job).stream())
-                    .forEach(lease -> lease.run(each -> seal.run(each, keyed())));
+            runDueJobs();
         }
+    }
+
+    private void runDueJobs() {
+        jobs.list(ArchiveSeal.KIND, "").stream()
+                .filter(job -> job.isDueAt(jobs.now()))
+                .flatMap(job -> jobs.acquire(job).stream())
+                .forEach(lease -> lease.run(each -> seal.run(each, keyed())));
     }
 
     @Test
@@ -93,9 +97,10 @@ class ArchiveSealTest {
     void aRouterWithoutTheKeyIsSealedOrFails() {
         backUp(keyless, 1);
         seal.poll();
-        jobs.list(ArchiveSeal.KIND, "")
-                .forEach(job ->
-                        jobs.acquire(job).orElseThrow().run(lease -> seal.run(lease, keyed())));
+        runDueJobs();
+        // A second start must not end the wait for the routers without the key.
+        seal.request();
+        runDueJobs();
         backUp(keyless, 2);
 
         work(9);
