@@ -426,6 +426,18 @@ class BackupSetupCommandTest {
     }
 
     @Test
+    void aFirstKeyDoesNotRelyOnTheSealOfAKeyThatWasGivenUp() throws IOException {
+        describe("");
+        responses.put("DescribeBackupSetup", "cluster:2 accepts_authorities:true");
+        responses.put("DescribeSeal", "state:SEALED");
+        Files.delete(file);
+
+        assertThat(run("backup setup " + access.getLocation() + " --recovery-file")).isZero();
+
+        assertThat(calls).containsOnlyOnce("SealArchive");
+    }
+
+    @Test
     void aRebuildAcceptsUnencryptedObjectsOnlyOnRequestAndWithoutASeal() throws IOException {
         archive();
         describe("rebuild{source_cluster:1}");

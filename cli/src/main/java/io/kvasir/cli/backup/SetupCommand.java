@@ -190,11 +190,12 @@ public final class SetupCommand implements Callable<Integer> {
     private boolean seal(ClusterAdmin admin, boolean isFirstKey)
             throws IOException, InterruptedException {
         try {
-            if (isFirstKey && admin.describeSeal("").getState() == State.UNSEALED) {
-                var _ = admin.sealArchive("");
-            }
             // A router can take seconds to learn the level.
             Set<State> running = Set.of(State.WAITING, State.SEALING);
+            // A finished seal may be that of a key that was given up, and lack all later objects.
+            if (isFirstKey && !running.contains(admin.describeSeal("").getState())) {
+                var _ = admin.sealArchive("");
+            }
             return SealCommand.await(screen, admin, "", running).getState() == State.SEALED;
         } catch (KvasirException e) {
             screen.warn("the archive may not be sealed; see `kvasir backup seal`: " + e.reason());
