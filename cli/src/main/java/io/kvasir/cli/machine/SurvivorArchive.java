@@ -133,6 +133,10 @@ final class SurvivorArchive {
         }
         try {
             ConfigCopies.newest(marks.archive(), cluster).ifPresent(copy -> archived = copy);
+            if (archived.getUsers().hasWithholding()
+                    && archived.getUsers().getVersion() > own.getUsers().getVersion()) {
+                warnings.accept(ConfigCopies.WITHHELD_WARNING);
+            }
             return ConfigCopies.abandoned(marks.archive(), cluster).stream()
                     .map(copy -> UsersCopy.of(copy.getUsers()))
                     .toList();

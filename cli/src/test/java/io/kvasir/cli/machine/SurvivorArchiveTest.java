@@ -80,6 +80,20 @@ class SurvivorArchiveTest {
     }
 
     @Test
+    void warnsBeforeItRestoresUsersThatLackTheirNewestKeys() {
+        runCluster();
+        var _ = archive.read();
+        assertThat(warnings).isEmpty();
+        ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(CLUSTER);
+        config.getUsersBuilder().setVersion(13).setText("{}").getWithholdingBuilder();
+        ConfigCopies.write(marks.archive(), 0, config.build());
+
+        var _ = archive.read();
+
+        assertThat(warnings).containsExactly(ConfigCopies.WITHHELD_WARNING);
+    }
+
+    @Test
     void stillFindsTheWritersAfterARotationThatItHasMissed() {
         runCluster();
         BackupStore rotated =
