@@ -244,6 +244,20 @@ class PolicyOperationsTest {
     }
 
     @Test
+    void rejectsATablesDenyThatAlsoNamesItsStream() {
+        String put =
+                TABLE
+                        + ",Policy:"
+                        + table.policy(
+                                "{Effect:'Deny',Principal:{AWS:'arn:aws:iam::123456789012:user/ann'},Action:'dynamodb:*',Resource:['@T','@T/PART/*']}");
+
+        assertThat(table.asRoot("PutResourcePolicy", put.replace("PART", "stream")))
+                .contains("cannot apply", "attach the statement to the stream");
+        assertThat(table.asRoot("PutResourcePolicy", put.replace("PART", "index")))
+                .contains("RevisionId");
+    }
+
+    @Test
     void routerWithoutUsersRejectsAPolicy() {
         try (LocalEndpoint open = new LocalEndpoint()) {
             new IndexedTable(open).create("BillingMode:'PAY_PER_REQUEST'", "");

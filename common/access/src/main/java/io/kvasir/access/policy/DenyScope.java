@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// - None of its resources or principals can exist here.
 /// - One of them is in another region or account, and no other covers the same name here. A list of
 ///   one table's ARNs in several regions is therefore effective.
+/// - It is in a table's policy, but names one of its streams, which have policies of their own.
 /// - A condition needs a key that no request has, or a value that the key never has.
 ///
 /// A negated condition, such as "outside my region", is effective even if it is always false: it
@@ -78,6 +79,7 @@ public record DenyScope(List<Account> accounts, List<String> subjectKeys, List<S
                     "a resource policy does not stop replication; remove the replica instead");
         }
         return ofResources(deny)
+                .or(() -> ofStreams(deny))
                 .or(() -> deny.principals().flatMap(this::ofPrincipals))
                 .or(() ->
                         deny.conditions().stream()
@@ -117,6 +119,24 @@ public record DenyScope(List<Account> accounts, List<String> subjectKeys, List<S
                                                                                 "table/",
                                                                                 paths
                                                                                         .getFirst()))));
+    }
+
+    private Optional<String> ofStreams(Statement deny) {
+        if (deny.excludesResources() || !deny.actions().contains("dynamodb:GetRecords")) {
+            return Optional.empty();
+        }
+        List<String> governed = anywhere(account -> resourceArns(deny, account));
+        String streams = governed.getFirst() + "/stream/*";
+        return deny.resources().stream()
+                .filter(each ->
+                        deny.principals().isPresent()
+                                && each.admits(streams)
+                                && !admits(each, governed))
+                .findFirst()
+                .map(each ->
+                        "a table's policy does not govern "
+                                + ErrorText.value(each.toString())
+                                + "; remove that ARN, and attach the statement to the stream too");
     }
 
     private List<String> resourceArns(Statement deny, Account account) {
