@@ -210,13 +210,16 @@ final class RouterClusterConfig {
                         ClusterSetting.DYNAMODB_ACCOUNT.key(), own.dynamodb().account()));
     }
 
-    private void requireDeniesKept(ChangeSettingsRequest change) {
+    private void checkRename(ChangeSettingsRequest change, Set<String> localKeys) {
         Map<String, String> values = new HashMap<>(follower.current().getSettings().getValuesMap());
         Account present = account(values);
         values.putAll(change.getSetMap());
         change.getResetList().forEach(values::remove);
         if (!change.getRestores() && !account(values).equals(present)) {
             review.ifPresent(denies -> denies.checkRename(account(values)));
+            if (localKeys.isEmpty()) {
+                ConfigEditor.requireAdministratorKept(users.current(), present, account(values));
+            }
         }
     }
 
@@ -246,7 +249,7 @@ final class RouterClusterConfig {
                 change -> {
                     RouterConfig changed = settings.preview(change.getSetMap());
                     RegionName.requireKept(change, secrets, core.map().tables());
-                    requireDeniesKept(change);
+                    checkRename(change, localKeys);
                     String archives = ClusterSetting.ARCHIVES.key();
                     if (change.containsSet(archives) || change.getResetList().contains(archives)) {
                         ArchivesCheck.require(

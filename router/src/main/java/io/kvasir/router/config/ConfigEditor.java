@@ -178,15 +178,30 @@ public record ConfigEditor(
         }
     }
 
+    /// A Deny such as "outside my region" applies as soon as the cluster is renamed, and then also
+    /// denies the change that would undo it.
+    ///
+    /// @throws InvalidArgumentException if the last administrator would be locked out
+    public static void requireAdministratorKept(Users users, Account present, Account next) {
+        if (allowsAnybody(users, putUsersIn(present)) && !allowsAnybody(users, putUsersIn(next))) {
+            throw new InvalidArgumentException(
+                    "in region %s and account %s, nobody could change the users; first name both the old and the new ones in an administrator's conditions"
+                            .formatted(next.region(), next.id()));
+        }
+    }
+
     private boolean hasAdministrator(Users users) {
-        AccessRequest request =
-                AccessRequest.builder(account, "kvasir:PutUsers", "*", Instant.now())
-                        .with(ConditionKey.SECURE_TRANSPORT, "true")
-                        .unknown(
-                                ConditionKey.SOURCE_IP,
-                                ConditionKey.USER_AGENT,
-                                ConditionKey.REQUESTED_REGION)
-                        .build();
+        return allowsAnybody(users, putUsersIn(account).unknown(ConditionKey.REQUESTED_REGION));
+    }
+
+    private static AccessRequest.Builder putUsersIn(Account account) {
+        return AccessRequest.builder(account, "kvasir:PutUsers", "*", Instant.now())
+                .with(ConditionKey.SECURE_TRANSPORT, "true")
+                .unknown(ConditionKey.SOURCE_IP, ConditionKey.USER_AGENT);
+    }
+
+    private static boolean allowsAnybody(Users users, AccessRequest.Builder builder) {
+        AccessRequest request = builder.build();
         return Stream.concat(
                         users.all().stream().filter(user -> !user.keyIds().isEmpty()),
                         users.roles().all().stream()

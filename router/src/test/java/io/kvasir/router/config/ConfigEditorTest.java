@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.User;
+import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,26 @@ class ConfigEditorTest {
                 .hasMessageContaining("nobody could change the users");
         check(UsersDocument.EMPTY, "owner");
         check(ADMIN.replace("ann", "bob"));
+    }
+
+    @Test
+    void rejectsARegionInWhichEveryAdministratorIsDenied() {
+        String fence =
+                """
+                "fence": {"Statement": {"Effect": "Deny", "Action": "*", "Resource": "*",
+                  "Condition": {"StringNotEquals": {"aws:RequestedRegion": ["us-east-1", "us-east-2"]}}}}, "p":
+                """;
+        Users users = Users.parse(ADMIN.replace("\"p\":", fence));
+
+        assertThatThrownBy(() -> rename(users, "eu-west-1"))
+                .hasMessageContainingAll("eu-west-1", "nobody could change the users");
+        rename(users, "us-east-2");
+        rename(Users.parse(UsersDocument.EMPTY), "eu-west-1");
+    }
+
+    private static void rename(Users users, String region) {
+        ConfigEditor.requireAdministratorKept(
+                users, Account.DEFAULT, new Account(region, Account.DEFAULT.id()));
     }
 
     @Test
