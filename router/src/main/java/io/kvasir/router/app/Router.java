@@ -192,6 +192,7 @@ public final class Router implements AutoCloseable {
                     new ArnScope(
                             config.dynamodb().arn(),
                             jobs.features().regions().linked(),
+                            () -> stretchedRegions(config, core),
                             config.dynamodb().strictArns()),
                     config.requestTimeout(),
                     Clock.systemUTC(),

@@ -109,7 +109,7 @@ public final class ApiOperations {
                 tables,
                 streams,
                 features,
-                new ArnScope(arn, Set.of(), false),
+                new ArnScope(arn, Set.of(), Set::of, false),
                 timeout,
                 clock,
                 Emulation.NONE,

@@ -18,7 +18,12 @@ class ArnScopeTest {
 
     private static LocalEndpoint endpoint(boolean isStrict) {
         LocalEndpoint endpoint =
-                new LocalEndpoint(new ArnScope(TableArn.DEFAULT, Set.of("eu-west-1"), isStrict));
+                new LocalEndpoint(
+                        new ArnScope(
+                                TableArn.DEFAULT,
+                                Set.of("eu-west-1"),
+                                () -> List.of("us-east-1", "us-east-2"),
+                                isStrict));
         new IndexedTable(endpoint).createOnDemand();
         return endpoint;
     }
@@ -72,6 +77,14 @@ class ArnScopeTest {
         }
     }
 
+    /// Clients keep their ARNs when they move to the routers of another region.
+    @Test
+    void acceptsEveryRegionOfAStretchedCluster() {
+        try (LocalEndpoint endpoint = endpoint(true)) {
+            assertThat(send(endpoint, "Scan", "TableName:'@A'", "us-east-2")).contains("Items");
+        }
+    }
+
     @Test
     void ignoresArnsThatAreData() {
         try (LocalEndpoint endpoint = endpoint(true)) {
@@ -96,6 +109,7 @@ class ArnScopeTest {
                                     new StrongReplica("us-east-1", StrongReplica.Role.HOME),
                                     new StrongReplica("us-east-2", StrongReplica.Role.REPLICA)));
 
+            assertThat(send(endpoint, "Scan", "TableName:'@A'", "us-east-2")).contains("Items");
             assertThat(
                             send(
                                     endpoint,

@@ -94,7 +94,11 @@ final class LocalEndpoint implements AutoCloseable {
             Function<TableAdmin, Optional<AccessControl>> accessControl,
             Emulation emulation,
             UnknownMembers unknown) {
-        this(accessControl, emulation, unknown, new ArnScope(TableArn.DEFAULT, Set.of(), false));
+        this(
+                accessControl,
+                emulation,
+                unknown,
+                new ArnScope(TableArn.DEFAULT, Set.of(), Set::of, false));
     }
 
     LocalEndpoint(ArnScope scope) {

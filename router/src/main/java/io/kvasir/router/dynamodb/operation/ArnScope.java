@@ -8,8 +8,10 @@ import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.routing.TableAdmin;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,8 +19,13 @@ import java.util.regex.Pattern;
 /// name, so without it they would act on a table that the caller did not name.
 ///
 /// @param linked the other regions of the `regions` setting
+/// @param stretched the regions of a stretched cluster, whose ARNs all name the same tables
 /// @param isStrict whether unknown regions and other accounts are rejected instead of ignored
-public record ArnScope(TableArn here, Set<String> linked, boolean isStrict) {
+public record ArnScope(
+        TableArn here,
+        Set<String> linked,
+        Supplier<Collection<String>> stretched,
+        boolean isStrict) {
     private static final Pattern ARN =
             Pattern.compile("arn:[^:]*:[^:]*:([^:]*):([^:]*):table/([\\w.-]{3,255})(/.*)?");
 
@@ -73,15 +80,16 @@ public record ArnScope(TableArn here, Set<String> linked, boolean isStrict) {
             // A backup's id is unique, and regions can share an archive.
             return true;
         }
+        boolean isForeign = isStrict && !stretched.get().contains(region);
         if (table.stream()
                 .flatMap(each -> each.managed().strongReplicas().stream())
                 .anyMatch(replica -> replica.region().equals(region))) {
             // One cluster serves all these regions. The signature selects whose settings a call is
             // about.
             return region.equals(call.region().get())
-                    || !(isStrict || REGIONAL.contains(call.operation()));
+                    || !(isForeign || REGIONAL.contains(call.operation()));
         }
-        return !isStrict
+        return !isForeign
                 && !region.equals(here.region())
                 && !linked.contains(region)
                 && table.flatMap(each -> GlobalTables.route(each, region)).isEmpty();
