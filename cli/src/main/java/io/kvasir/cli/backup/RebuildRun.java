@@ -10,6 +10,7 @@ import io.kvasir.archive.rebuild.RebuildState.Attempt;
 import io.kvasir.archive.rebuild.RebuildStep;
 import io.kvasir.archive.setup.ArchivedCluster;
 import io.kvasir.archive.setup.RecoveryFile;
+import io.kvasir.cli.option.ArchivedSettings;
 import io.kvasir.cli.terminal.Rollout;
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.ClusterAdmin;
@@ -34,7 +35,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// The loop of `kvasir backup rebuild`. It observes both clusters, and carries out the step that
 /// the [RebuildPlan] chooses.
@@ -279,15 +279,13 @@ final class RebuildRun {
 
     /// A value may not fit the new machines, as when it names a file, so each is set on its own.
     private void restoreSettings(ClusterAdmin admin) {
-        Map<String, String> settings = new TreeMap<>(config.getSettings().getValuesMap());
+        Map<String, String> settings =
+                ArchivedSettings.forNewDisks(config.getSettings().getValuesMap(), screen);
         if (stored.getIsCopy()) {
             settings.remove(ClusterSetting.BACKUP_SCHEDULE.key());
             settings.remove(ClusterSetting.ARCHIVES.key());
         }
-        if (Boolean.parseBoolean(settings.remove(ClusterSetting.ENCRYPTED_VOLUMES.key()))) {
-            screen.warn(
-                    "encrypted-volumes described the old disks; if the new ones are encrypted too, run `kvasir setting set encrypted-volumes=true`");
-        }
+
         admin.settings()
                 .getSettingsList()
                 .forEach(each -> settings.remove(each.getKey(), each.getValue()));

@@ -7,6 +7,7 @@ import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.archive.format.CorruptArchiveException;
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.archive.store.Archives;
+import io.kvasir.cli.option.ArchivedSettings;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.terminal.Rollout;
 import io.kvasir.cli.terminal.Screen;
@@ -89,6 +90,9 @@ public final class RestoreConfigCommand implements Callable<Integer> {
         ConfigDocument users = found.getUsers();
         Map<String, String> settings =
                 withoutSettings ? Map.of() : found.getSettings().getValuesMap();
+        if (archive != null) {
+            settings = ArchivedSettings.forNewDisks(settings, screen);
+        }
         if (users.getVersion() == 0 && settings.isEmpty()) {
             throw new InvalidArgumentException(
                     "found no users or settings there; an archive has them only if it is encrypted");
