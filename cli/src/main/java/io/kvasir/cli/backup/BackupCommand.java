@@ -55,10 +55,16 @@ public final class BackupCommand {
                 "`backup rebuild --copy` does this itself, once it has restored all tables."
             },
             mixinStandardHelpOptions = true)
-    void forget(@Mixin Connection connection) {
+    int forget(@Mixin Connection connection, @Mixin Confirmation confirmation) throws IOException {
+        if (!confirmation.isGiven(
+                screen,
+                "Delete this cluster's archive keys? Only a recovery file can then open that archive.")) {
+            return 1;
+        }
         try (KvasirClient client = connection.open(SetupCommand.TIMEOUT)) {
             var _ = forget(screen, client);
         }
+        return 0;
     }
 
     static BackupSetupStatus forget(Screen screen, KvasirClient client) {

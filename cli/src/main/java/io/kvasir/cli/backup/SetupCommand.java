@@ -214,7 +214,7 @@ public final class SetupCommand implements Callable<Integer> {
                     String ifLost =
                             status.hasSetup()
                                     ? ""
-                                    : ". If this cluster was rebuilt from it and has lost its setup, run `kvasir backup setup LOCATION --key-file %s --recovery-file NEW-FILE`"
+                                    : ". A copy must not take that cluster's keys. Only if this cluster has replaced it, and has lost its setup, run `kvasir backup setup LOCATION --key-file %s --recovery-file NEW-FILE`"
                                             .formatted(each);
                     throw new InvalidArgumentException(
                             "%s is the recovery file of another cluster, %s; restore that with `kvasir backup rebuild`, or pass another --recovery-file%s"
