@@ -12,9 +12,13 @@ import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.impl.RoleChanges;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -45,6 +49,52 @@ class StreamLogAppenderIT {
             await().atMost(TestCluster.LONG)
                     .during(Duration.ofSeconds(1))
                     .until(() -> calls(appenders) - before < 20);
+        }
+    }
+
+    /// The second leader does not know where the logs part, and each guess costs a round trip.
+    @Test
+    void findsTheStartOfALongConflictInFewRoundTrips() {
+        int conflicting = 200;
+        try (TestCluster cluster = TestCluster.of(3, root)) {
+            cluster.write("common");
+            cluster.awaitConverged();
+            TestCluster.Node deposed = cluster.leader();
+            cluster.isolate(deposed);
+            for (int i = 0; i < conflicting; i++) {
+                var _ = deposed.log.append(TestCluster.bytes("lost"));
+            }
+            TestCluster.Node first = cluster.leaderExcept(deposed);
+            Stream.generate(() -> first.log.append(TestCluster.bytes("kept")))
+                    .limit(conflicting)
+                    .toList()
+                    .forEach(TestCluster::result);
+            TestCluster.Node second =
+                    cluster.except(deposed).stream()
+                            .filter(each -> each != first)
+                            .findAny()
+                            .orElseThrow();
+            await().atMost(TestCluster.LONG)
+                    .until(() -> {
+                        var _ = TestCluster.result(first.log.transferLeadership(second.id));
+                        return second.log.leadership().ready();
+                    });
+
+            NavigableSet<Long> guesses = new ConcurrentSkipListSet<>(Set.of(Long.MAX_VALUE));
+            cluster.lose(request -> {
+                if (request.getServerRequest()
+                                .getReplyId()
+                                .equals(RatisNames.peer(deposed.id).toByteString())
+                        && request.getEntriesCount() > 0) {
+                    guesses.add(Math.min(guesses.first(), request.getEntries(0).getIndex()));
+                }
+                return false;
+            });
+            TestCluster.heal();
+            cluster.awaitConverged();
+
+            assertThat(deposed.state.texts()).doesNotContain("lost").hasSize(1 + conflicting);
+            assertThat(guesses).hasSizeBetween(3, 20);
         }
     }
 

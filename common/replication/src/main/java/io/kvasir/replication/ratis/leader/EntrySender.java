@@ -46,6 +46,9 @@ final class EntrySender {
     private final ReentrantLock sending = new ReentrantLock();
     private volatile @Nullable AppendStream stream;
 
+    /// The rejections that have moved the next index back by one entry. Guarded by `sending`.
+    private int stepsBack;
+
     EntrySender(
             StreamLogAppender appender,
             FollowerTap tap,
@@ -215,13 +218,27 @@ final class EntrySender {
             if (by == stream && by.counts(call)) {
                 // All in-flight requests will be rejected too.
                 by.forget(callId.get());
-                appender.getFollower()
-                        .setNextIndex(appender.nextIndexAfterRejection(firstIndex, wanted));
+                appender.getFollower().setNextIndex(nextGuess(firstIndex, wanted));
                 appender.getFollower().getErrorState().updateErrorCount(true);
             }
         } finally {
             sending.unlock();
         }
+    }
+
+    /// A rejection does not say where a conflict begins, so Ratis steps back one entry for each
+    /// round trip, and resends all later ones each time. A deposed leader with a long uncommitted
+    /// tail then takes so long that an election starts the search over. So the steps double. A step
+    /// too far only resends entries that the follower has. None leaves the log, because that would
+    /// start a snapshot.
+    private long nextGuess(long firstIndex, long wanted) {
+        long next = appender.nextIndexAfterRejection(firstIndex, wanted);
+        if (next != firstIndex - 1 || appender.getFollower().getMatchIndex() >= 0) {
+            return next;
+        }
+        long step = 1L << Math.min(stepsBack++, Integer.SIZE);
+        return Math.min(
+                next, Math.max(firstIndex - step, appender.getRaftLog().getStartIndex() + 1));
     }
 
     /// Handles a coalesced request that the follower may not have received, by resending all
