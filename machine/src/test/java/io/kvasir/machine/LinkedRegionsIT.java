@@ -182,7 +182,7 @@ class LinkedRegionsIT {
         assertThat(us.regions().unlink(EU, false).getRemoved()).isFalse();
         eventually(() -> assertThat(eu.regions().list().getRegionsList()).isEmpty());
         eventually(() -> rejects(() -> scan(us, EU, secret), "UNAUTHENTICATED"));
-        rejects(() -> eu.regions().link(token), INVALID);
+        rejects(() -> eu.regions().link(token, US), INVALID);
         rejects(() -> us.client.replicas(TABLE).add(EU), "kvasir region token");
     }
 
