@@ -92,7 +92,7 @@ final class Clients implements FeatureWorkload {
                             unaware,
                             write.table(),
                             /* isStrong= */ false,
-                            /* hasToken= */ true,
+                            /* needsToken= */ true,
                             _ -> idle.add(session))
                     .get(write.name());
         } else if (run.mix.has(SimulatedFault.SMALL_BATCHES)

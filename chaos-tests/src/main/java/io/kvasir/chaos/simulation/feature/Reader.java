@@ -55,24 +55,17 @@ final class Reader {
             SimulatedTable table,
             boolean isStrong,
             Consumer<Boolean> done) {
-        this(
-                run,
-                session,
-                run.clients.router(),
-                table,
-                isStrong,
-                !isStrong && run.chance(0.6),
-                done);
+        this(run, session, run.clients.router(), table, isStrong, false, done);
     }
 
-    /// @param hasToken whether an eventual read sends the session's token
+    /// @param needsToken whether an eventual read always sends the session's token
     Reader(
             FeatureRun run,
             Session session,
             SimulatedRouter router,
             SimulatedTable table,
             boolean isStrong,
-            boolean hasToken,
+            boolean needsToken,
             Consumer<Boolean> done) {
         this.run = run;
         this.session = session;
@@ -81,7 +74,7 @@ final class Reader {
         this.known = router.core.map().table(table.name).orElseThrow();
         this.withExpired = run.chance(0.2);
         this.isStrong = isStrong;
-        this.hasToken = hasToken;
+        this.hasToken = !isStrong && (needsToken || run.chance(0.6));
         this.done = done;
         this.begun = run.now();
     }
