@@ -115,18 +115,27 @@ class RevertedDisksIT {
                 .until(() ->
                         kvasir("partition", "recover", "--all", "--accept-data-loss").status()
                                 == 0);
-        List<Path> saved =
-                await().atMost(TIMEOUT).until(this::savedItems, files -> !files.isEmpty());
+        await().atMost(TIMEOUT).until(this::savedItems, files -> !files.isEmpty());
         eventually(this::items);
         assertThat(items()).hasSize(acknowledged.size() - 1);
         awaitProblems("history-forked");
-        for (Path each : saved) {
+
+        // Both sides of the fork save their items, each in its own time.
+        await().atMost(TIMEOUT)
+                .until(() -> {
+                    importSavedItems();
+                    return client.admin().health().getVerdict() == HealthReport.Verdict.HEALTHY
+                            && savedItems().isEmpty();
+                });
+        assertThat(items()).containsExactlyInAnyOrderElementsOf(acknowledged);
+    }
+
+    private void importSavedItems() throws IOException {
+        for (Path each : savedItems()) {
             Ran imported = kvasir("import", TABLE, each.toString());
             assertThat(imported.status()).as("%s", imported).isZero();
             DirectoryContent.delete(each.getParent());
         }
-
-        awaitHealthyWithAllWrites();
     }
 
     private List<Path> savedItems() throws IOException {
