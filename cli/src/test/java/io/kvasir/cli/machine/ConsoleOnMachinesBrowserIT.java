@@ -463,11 +463,20 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
         return document(name);
     }
 
-    private String document(String name) throws Exception {
-        return browser.evaluate(
-                        "fetch(location.origin + '/console/api/"
-                                + name
-                                + "').then((response) => response.text())")
+    /// The console responds with 503 during an election, and its pages then ask again.
+    private String document(String name) {
+        String script =
+                "fetch(location.origin + '/console/api/"
+                        + name
+                        + "').then(async (response) => ({status: response.status, text: await response.text()}))";
+        return Awaitility.await()
+                .atMost(LoopbackMachine.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .until(
+                        () -> browser.evaluate(script),
+                        response -> response.path("status").asInt() != 503)
+                .path("text")
                 .asText();
     }
 }

@@ -28,9 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A gRPC client for the other control planes.
 final class PeerClient implements StateSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
     private static final long IDENTIFY_MILLIS_MAX = 1_000;
     private static final long PULL_MILLIS_MAX = 60_000;
     private static final long CONSOLE_MILLIS_MAX = 10_000;
@@ -115,6 +118,10 @@ final class PeerClient implements StateSource, AutoCloseable {
             }
             return new ApiResponse(shown.getStatus(), Bytes.ofOwned(shown.getJson().toByteArray()));
         } catch (StatusRuntimeException failed) {
+            LOG.info(
+                    "The leader {} did not send a console document: {}",
+                    leader,
+                    failed.getStatus());
             return ApiResponse.failed(503, leader + " is the leader but did not respond");
         }
     }
