@@ -103,7 +103,7 @@ final class JobServices {
             RouterCache cache,
             MeterRegistry registry,
             Closing parts) {
-        DataPlane data = Router.guarded(config, cache.data());
+        DataPlane data = AccessSetup.guarded(config, cache.data());
         JobClock clock = new JobClock(System::currentTimeMillis, System::nanoTime);
         name = config.name();
         this.registry = registry;
