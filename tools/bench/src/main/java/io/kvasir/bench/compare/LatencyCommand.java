@@ -3,6 +3,7 @@ package io.kvasir.bench.compare;
 import io.kvasir.bench.process.CollectorLogs;
 import io.kvasir.bench.servers.Site;
 import io.kvasir.bench.servers.Target;
+import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Dataset;
 import io.kvasir.bench.workload.Workload;
 import io.kvasir.cli.terminal.Screen;
@@ -96,6 +97,7 @@ public final class LatencyCommand implements Callable<Integer> {
     private boolean json;
 
     @Mixin private TargetOptions clusters = new TargetOptions();
+    @Mixin private DelayOptions delays = new DelayOptions();
     @Mixin private WorkDirectory directory = new WorkDirectory();
 
     public LatencyCommand(Screen screen) {
@@ -120,6 +122,12 @@ public final class LatencyCommand implements Callable<Integer> {
                         names,
                         new Site(place, new LoopbackPorts(new SecureRandom()), true, VALUE_BYTES),
                         variant -> variant.inProduction().withJavaOption(logs.javaOption()));
+        if (delays.areGiven()) {
+            if (picture != null) {
+                throw new InvalidArgumentException("--picture cannot show --round-trips");
+            }
+            delays.prepare(targets, partitions, mixes);
+        }
         TargetServers servers = new TargetServers(targets, screen.err()::println);
         directory.during(
                 place,
@@ -127,12 +135,17 @@ public final class LatencyCommand implements Callable<Integer> {
                 () -> targets.forEach(Target::checkRunning),
                 () -> {
                     Files.createDirectories(place);
-                    show(measure(servers, targets, partitions, mixes, logs));
+                    servers.start(data(), List.of(Workload.WRITE), partitions.getFirst());
+                    if (delays.areGiven()) {
+                        showDelayed(measureDelayed(servers, targets, mixes.getFirst(), logs));
+                    } else {
+                        show(measure(servers, targets, partitions, mixes, logs));
+                    }
                 });
         return 0;
     }
 
-    private static void require(String option, long value, long min, long max) {
+    static void require(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw new InvalidArgumentException(
                     option + " is " + value + "; it must be " + min + " to " + max);
@@ -146,8 +159,6 @@ public final class LatencyCommand implements Callable<Integer> {
             List<RequestMix> mixes,
             CollectorLogs logs)
             throws Exception {
-        Dataset data = new Dataset(items, VALUE_BYTES, 1, 1);
-        servers.start(data, List.of(Workload.WRITE), partitions.getFirst());
         List<LatencyCurve> curves = new ArrayList<>();
         for (int count : partitions) {
             boolean isFirst = count == partitions.getFirst();
@@ -156,7 +167,7 @@ public final class LatencyCommand implements Callable<Integer> {
             }
             for (Target target : isFirst ? targets : servers.partitioned()) {
                 servers.letRun(List.of(target));
-                try (var probe = new LatencyProbe(target, data, logs, screen.err()::println)) {
+                try (var probe = probe(target, target.connect(), logs)) {
                     int shown = servers.partitioned().contains(target) ? count : 0;
                     probe.warmUp(mixes, Duration.ofSeconds(warmUp));
                     for (RequestMix mix : mixes) {
@@ -169,6 +180,48 @@ public final class LatencyCommand implements Callable<Integer> {
             }
         }
         return curves;
+    }
+
+    private Dataset data() {
+        return new Dataset(items, VALUE_BYTES, 1, 1);
+    }
+
+    private LatencyProbe probe(Target target, Store store, CollectorLogs logs) {
+        return new LatencyProbe(target, store, data(), logs, screen.err()::println);
+    }
+
+    private List<DelayedLatency> measureDelayed(
+            TargetServers servers, List<Target> targets, RequestMix mix, CollectorLogs logs)
+            throws Exception {
+        List<DelayedLatency> rows = new ArrayList<>();
+        for (Target target : targets) {
+            servers.letRun(List.of(target));
+            try (var probe = probe(target, target.connect(), logs)) {
+                probe.warmUp(List.of(mix), Duration.ofSeconds(warmUp));
+            }
+            DelayedProbe delayed =
+                    new DelayedProbe(
+                            target,
+                            machines -> probe(target, target.connect(machines), logs),
+                            mix,
+                            Duration.ofSeconds(seconds),
+                            screen.err()::println);
+            rows.addAll(delays.measure(delayed, rates));
+            target.cluster().orElseThrow().delays().set(Duration.ZERO, Duration.ZERO);
+        }
+        return rows;
+    }
+
+    private void showDelayed(List<DelayedLatency> rows) {
+        if (json) {
+            List<?> results = rows.stream().map(DelayedLatency::json).toList();
+            screen.out().println(Json.object().put("results", results).text());
+        } else {
+            TextTable table = new TextTable(DelayedLatency.HEADINGS);
+            rows.forEach(row -> table.row(row.cells()));
+            screen.out().println(table.rendered(0));
+            screen.out().println("Times are in ms. Each ratio is to the ideal.");
+        }
     }
 
     private List<LatencyCurve.Point> points(LatencyProbe probe, RequestMix mix) throws Exception {

@@ -37,10 +37,14 @@ final class LatencyProbe implements AutoCloseable {
     private final OperationMix eventualReads;
     private final OperationMix writes;
 
-    LatencyProbe(Target target, Dataset data, CollectorLogs logs, Consumer<String> progress)
-            throws Exception {
+    LatencyProbe(
+            Target target,
+            Store store,
+            Dataset data,
+            CollectorLogs logs,
+            Consumer<String> progress) {
         this.target = target;
-        this.store = target.connect();
+        this.store = store;
         this.logs = logs;
         this.progress = progress;
         this.eventualReads =
@@ -77,7 +81,7 @@ final class LatencyProbe implements AutoCloseable {
         Duration servers = ServerCpu.consumed(pids);
         Duration compilers = ServerCpu.ofCompilers(pids);
         Duration client = clientCpu();
-        PoissonLoad.Result result = load(List.of(mix)).run(rate, time);
+        PoissonLoad.Result result = run(mix, rate, time);
         Duration clientUsed = clientCpu().minus(client);
         // Negative if a compiler thread has ended.
         Duration compiled = ServerCpu.ofCompilers(pids).minus(compilers);
@@ -100,6 +104,10 @@ final class LatencyProbe implements AutoCloseable {
                                 result.lastError())
                         .strip());
         return point;
+    }
+
+    PoissonLoad.Result run(RequestMix mix, long rate, Duration time) throws InterruptedException {
+        return load(List.of(mix)).run(rate, time);
     }
 
     private EventualReads served(RequestMix mix) {

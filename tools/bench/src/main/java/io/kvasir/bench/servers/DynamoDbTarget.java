@@ -4,6 +4,7 @@ import io.kvasir.bench.store.DynamoDbHttpStore;
 import io.kvasir.bench.store.DynamoDbStore;
 import io.kvasir.bench.store.HttpEndpoint;
 import io.kvasir.bench.store.Store;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,11 @@ record DynamoDbTarget(
     @Override
     public Store connect() {
         return client.apply(servers.dynamoDb());
+    }
+
+    @Override
+    public Store connect(List<ServerProcess> machines) {
+        return client.apply(servers.dynamoDb(machines));
     }
 
     @Override

@@ -10,8 +10,10 @@ import io.kvasir.launcher.LocalCluster;
 import io.kvasir.launcher.LocalLayout;
 import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
+import io.kvasir.machine.MachineDirectory;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.proto.v1.DescribeClusterResponse;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,8 @@ public final class KvasirServers {
     private final LoopbackPorts ports;
     private final Variant variant;
     private volatile @Nullable LocalCluster cluster;
+    private boolean hasDelays;
+    private volatile @Nullable Delays delays;
 
     /// The issuer of the servers' certificates; empty without TLS.
     private Optional<Path> authority = Optional.empty();
@@ -54,8 +59,17 @@ public final class KvasirServers {
         this.variant = variant;
     }
 
-    Variant variant() {
+    public Variant variant() {
         return variant;
+    }
+
+    /// Makes the machines start with [#delays], which are zero at first.
+    public void startWithDelays() {
+        hasDelays = true;
+    }
+
+    public Delays delays() {
+        return Objects.requireNonNull(delays, "the servers were not started with delays");
     }
 
     public void start() {
@@ -82,12 +96,29 @@ public final class KvasirServers {
             cluster.servers().forEach(variant::configure);
             cluster.servers(Role.ROUTER).forEach(router -> routerSettings.forEach(router::change));
             if (variant.machines()) {
-                Machines.Access access = new Machines(cluster).start();
-                authority = Optional.of(access.authority());
-                user = Optional.of(access.user());
+                startMachines();
             } else {
                 startSeparateServers();
             }
+        }
+    }
+
+    private void startMachines() {
+        try {
+            if (hasDelays) {
+                delays = new Delays(directory.resolve("delays"));
+                for (ServerProcess machine : running().servers()) {
+                    delays().add(machine);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot add delays: " + e.getMessage(), e);
+        }
+        Machines.Access access = new Machines(running()).start();
+        authority = Optional.of(access.authority());
+        user = Optional.of(access.user());
+        if (hasDelays) {
+            running().servers().forEach(Delays::bypass);
         }
     }
 
@@ -144,6 +175,21 @@ public final class KvasirServers {
         if (running != null) {
             running.stopAll();
         }
+        Optional.ofNullable(delays).ifPresent(Delays::close);
+    }
+
+    /// The machines that lead a partition.
+    public List<ServerProcess> leaders() {
+        try (KvasirClient client = clientFor(routers()).build()) {
+            DescribeClusterResponse now = client.describeCluster();
+            return running().servers().stream().filter(machine -> leads(machine, now)).toList();
+        }
+    }
+
+    private static boolean leads(ServerProcess machine, DescribeClusterResponse cluster) {
+        String id = new MachineDirectory(machine.data()).self().getId();
+        return cluster.getPartitionsList().stream()
+                .anyMatch(each -> each.getPartition().getLeader().equals(id));
     }
 
     public List<Long> pids(Role... roles) {
@@ -176,7 +222,7 @@ public final class KvasirServers {
     /// Like [#client], with TLS and credentials if these servers require them.
     KvasirClient.Builder clientFor(List<String> endpoints) {
         KvasirClient.Builder client = client(endpoints);
-        if (user.isPresent() && endpoints.equals(routers())) {
+        if (user.isPresent() && routers().containsAll(endpoints)) {
             client = client.credentials(user.get().accessKeyId(), user.get().secret());
         }
         if (authority.isPresent()) {
@@ -190,8 +236,12 @@ public final class KvasirServers {
 
     /// The endpoint of each router.
     public List<HttpEndpoint> dynamoDb() {
+        return dynamoDb(running().servers(Role.ROUTER));
+    }
+
+    List<HttpEndpoint> dynamoDb(List<ServerProcess> routers) {
         Optional<TrustManager> trust = authority.map(KvasirServers::trusting);
-        return running().servers(Role.ROUTER).stream()
+        return routers.stream()
                 .map(router -> new HttpEndpoint(router.dynamoDb().getAuthority(), trust, user))
                 .toList();
     }
@@ -219,7 +269,7 @@ public final class KvasirServers {
         return cluster;
     }
 
-    private static String grpcAddress(ServerProcess server) {
+    static String grpcAddress(ServerProcess server) {
         return "127.0.0.1:" + server.setting("grpc-port");
     }
 }

@@ -2,6 +2,7 @@ package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.KvasirStore;
 import io.kvasir.bench.store.Store;
+import io.kvasir.launcher.ServerProcess;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,12 @@ record KvasirTarget(String name, KvasirServers servers, boolean direct, boolean 
                 servers.clientFor(direct ? servers.controlPlanes() : servers.routers()),
                 direct,
                 tokens);
+    }
+
+    @Override
+    public Store connect(List<ServerProcess> machines) {
+        List<String> routers = machines.stream().map(KvasirServers::grpcAddress).toList();
+        return KvasirStore.connect(servers.clientFor(routers), false, tokens);
     }
 
     @Override

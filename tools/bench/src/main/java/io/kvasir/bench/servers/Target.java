@@ -1,6 +1,7 @@
 package io.kvasir.bench.servers;
 
 import io.kvasir.bench.store.Store;
+import io.kvasir.launcher.ServerProcess;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +29,11 @@ public interface Target {
 
     /// Creates a new client.
     Store connect() throws Exception;
+
+    /// Creates a client that calls only these machines of its [#cluster].
+    default Store connect(List<ServerProcess> machines) {
+        throw new IllegalStateException(name() + " has no machines");
+    }
 
     /// The Kvasir cluster that the benchmark starts for this target, if any.
     default Optional<KvasirServers> cluster() {

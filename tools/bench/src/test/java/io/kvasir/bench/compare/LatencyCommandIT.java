@@ -65,6 +65,38 @@ class LatencyCommandIT {
     }
 
     @Test
+    @Tag("soak")
+    void noRequestIsFasterThanItsIdealWithDelays() throws IOException {
+        int status =
+                command.run(
+                        "bench",
+                        "latency",
+                        "--machines",
+                        "--targets=kvasir-router",
+                        "--round-trips=40",
+                        "--syncs=100",
+                        "--mixes=strong:50",
+                        "--rates=30",
+                        "--seconds=4",
+                        "--warm-up=0",
+                        "--items=100",
+                        "--dir=" + directory,
+                        "--json");
+
+        assertThat(status).as(command.errors()).isZero();
+        assertThat(command.results())
+                .allMatch(row -> Double.parseDouble(String.valueOf(row.get("p50_ratio"))) >= 1)
+                .map(row -> Double.parseDouble(String.valueOf(row.get("ideal_ms"))))
+                .containsExactly(140.0, 180.0, 40.0, 80.0);
+    }
+
+    @Test
+    void rejectsDelaysWithoutMachines() {
+        assertThat(command.run("bench", "latency", "--round-trips=40")).isEqualTo(2);
+        assertThat(command.errors()).contains("pass --machines");
+    }
+
+    @Test
     void rejectsMalformedMix() {
         assertThat(command.run("bench", "latency", "--mixes=eventual:101")).isEqualTo(2);
         assertThat(command.errors()).contains("mix is 'eventual:101'");
