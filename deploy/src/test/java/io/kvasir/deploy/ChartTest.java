@@ -51,7 +51,7 @@ class ChartTest {
     private static final Pattern GIVEN =
             Pattern.compile(
                     "id|host|bind|data|peers|control-planes|dynamodb-credentials|[a-z]+-port"
-                            + "|archives|regions|cluster-config"
+                            + "|archives|regions|cluster-config|insecure"
                             + "|users|audit-file|(client-|http-)?tls(-certificate|-key|-authority)?");
 
     private static final Pattern HOST =

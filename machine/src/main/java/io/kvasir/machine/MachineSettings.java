@@ -40,7 +40,7 @@ public final class MachineSettings {
     /// The servers' settings that `start` decides, or that would weaken its security.
     private static final Pattern RESERVED =
             Pattern.compile(
-                    "id|data|peers|control-planes|users|map-cache|cluster-config|regions|replication-factor|initial-nodes|dynamodb-(credentials|isolate)|(http-)?tls(-.*)?|client-tls");
+                    "id|data|peers|control-planes|users|map-cache|cluster-config|regions|replication-factor|initial-nodes|dynamodb-(credentials|isolate)|(http-)?tls(-.*)?|client-tls|insecure");
 
     /// A port, with its default.
     public enum Port {

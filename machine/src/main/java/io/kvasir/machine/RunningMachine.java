@@ -150,7 +150,8 @@ public final class RunningMachine implements AutoCloseable {
                         TlsMode.REQUIRE,
                         TlsMode.OFF,
                         directory.tls(),
-                        settings.customCertificate());
+                        settings.customCertificate(),
+                        false);
         ServerTls ports =
                 ServerTls.start(required, Role.MEMBER, settings.bind(), meters, Optional.of(tls));
         pages =

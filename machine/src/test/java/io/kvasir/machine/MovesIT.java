@@ -226,7 +226,8 @@ class MovesIT {
         FirstStart first = firstStart(directory, flags);
         first.run(Optional.empty());
         TlsConfig off =
-                new TlsConfig(TlsMode.OFF, TlsMode.OFF, TlsMode.OFF, TlsFiles.NONE, TlsFiles.NONE);
+                new TlsConfig(
+                        TlsMode.OFF, TlsMode.OFF, TlsMode.OFF, TlsFiles.NONE, TlsFiles.NONE, false);
         ServerTls counters =
                 ServerTls.start(off, Role.MEMBER, "127.0.0.1", new SimpleMeterRegistry());
         MemberTls tls = new MemberTls(opened.add(TlsMaterial.loadIgnoringDates(directory.tls())));

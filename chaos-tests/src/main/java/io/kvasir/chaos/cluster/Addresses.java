@@ -48,6 +48,7 @@ final class Addresses {
         for (ServerProcess server : servers.servers()) {
             move(server, byPort);
             server.change("host", of(addresses, server.name()));
+            server.setInsecure(!server.isMachine());
         }
     }
 

@@ -173,6 +173,7 @@ final class AllFeatures implements AutoCloseable {
                     files.certificate().orElseThrow(),
                     files.key().orElseThrow(),
                     installed.authorities());
+            server.setInsecure(false);
         }
         installed.secure(clients, cluster.controlPlaneAddresses());
     }

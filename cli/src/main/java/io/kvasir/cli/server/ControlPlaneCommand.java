@@ -13,6 +13,7 @@ import io.kvasir.proto.v1.ChangeControlPlaneRequest;
 import io.kvasir.proto.v1.ControlPlaneMember;
 import io.kvasir.runtime.json.Json;
 import io.kvasir.runtime.json.JsonObject;
+import io.kvasir.runtime.tls.Exposure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,11 @@ import picocli.CommandLine.Parameters;
 public final class ControlPlaneCommand extends ServerCommand<ControlPlaneConfig> {
     public ControlPlaneCommand(Screen screen) {
         super(screen, Server.CONTROL_PLANE);
+    }
+
+    @Override
+    Exposure exposure(ControlPlaneConfig config) {
+        return config.exposure();
     }
 
     @Override

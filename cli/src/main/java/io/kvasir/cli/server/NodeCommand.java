@@ -18,6 +18,7 @@ import io.kvasir.node.app.StoredMembership;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.v1.Operation;
 import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.tls.Exposure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,11 @@ public final class NodeCommand extends ServerCommand<NodeConfig> {
 
     public NodeCommand(Screen screen) {
         super(screen, Server.NODE);
+    }
+
+    @Override
+    Exposure exposure(NodeConfig config) {
+        return config.exposure();
     }
 
     @Override

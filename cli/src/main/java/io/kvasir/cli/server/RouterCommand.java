@@ -6,6 +6,7 @@ import io.kvasir.machine.EarlierServers;
 import io.kvasir.node.app.StoredMembership;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.router.app.RouterConfig;
+import io.kvasir.runtime.tls.Exposure;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -17,6 +18,11 @@ import picocli.CommandLine.Command;
 public final class RouterCommand extends ServerCommand<RouterConfig> {
     public RouterCommand(Screen screen) {
         super(screen, Server.ROUTER);
+    }
+
+    @Override
+    Exposure exposure(RouterConfig config) {
+        return config.exposure();
     }
 
     @Override

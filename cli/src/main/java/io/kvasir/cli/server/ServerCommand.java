@@ -11,6 +11,7 @@ import io.kvasir.proto.tls.Role;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import io.kvasir.runtime.lifecycle.ProcessEnd;
 import io.kvasir.runtime.settings.Settings;
+import io.kvasir.runtime.tls.Exposure;
 import io.kvasir.runtime.tls.ServerTls;
 import io.kvasir.runtime.tls.TlsConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -85,6 +86,7 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
                                                 + safeguard.property()
                                                 + "): it can lose data and return wrong results"));
         if (!showOnly) {
+            exposure(config).check();
             Optional<Path> state = MembershipRecord.namedState(System.getenv());
             Optional<Path> data = dataDirectory(config);
             if (state.isPresent() && data.isPresent()) {
@@ -104,6 +106,8 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
         return 0;
     }
 
+    abstract Exposure exposure(C config);
+
     /// @throws IOException if an earlier release runs the cluster, at too low a level for this one
     abstract void requireNoEarlierServers(C config) throws IOException;
 
@@ -111,7 +115,6 @@ public abstract class ServerCommand<C> implements Callable<Integer> {
         if (!earlier.arePossible()) {
             return;
         }
-        // The server itself warns of an insecure port; this check opens none.
         try (ServerTls own = ServerTls.start(tls, role, "127.0.0.1", new SimpleMeterRegistry())) {
             earlier.requireNone(own.credentials());
         }

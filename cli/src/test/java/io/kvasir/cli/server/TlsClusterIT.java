@@ -257,7 +257,10 @@ class TlsClusterIT {
                                         problem.getVerdict() == HealthReport.Verdict.HEALTHY)
                                 .extracting(HealthProblem::getCode)
                                 .containsOnly(
-                                        "users-differ", "settings-differ", "certificate-expiring");
+                                        "users-differ",
+                                        "settings-differ",
+                                        "certificate-expiring",
+                                        "insecure");
                         assertThat(expectedRouters(channel)).contains("odd");
                     });
         }

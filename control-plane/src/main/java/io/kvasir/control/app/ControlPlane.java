@@ -11,6 +11,7 @@ import io.kvasir.control.console.ConsoleLogin;
 import io.kvasir.control.console.DataAccess;
 import io.kvasir.control.console.Documents;
 import io.kvasir.control.console.HistoryRecorder;
+import io.kvasir.control.console.OpenConsole;
 import io.kvasir.control.console.RouterLinks;
 import io.kvasir.control.log.ControlStateMachine;
 import io.kvasir.control.machine.Signer;
@@ -346,7 +347,7 @@ public final class ControlPlane implements AutoCloseable {
 
     private static void addChecks(Parts parts) {
         InspectionService own = parts.servers().own();
-        own.addCheck(parts.tls()::check);
+        parts.tls().report(own, parts.config().exposure());
         own.addCheck(parts.disk()::check);
         parts.gate()
                 .reportReverted(
@@ -437,7 +438,9 @@ public final class ControlPlane implements AutoCloseable {
                                 users(parts, closing),
                                 parts.audit().orElseThrow(),
                                 Clock.systemUTC())
-                        : console;
+                        : config.tls().allowsInsecure()
+                                ? console
+                                : new OpenConsole(console, parts.routers()::haveUsers);
         return closing.add(
                 host.serve(
                         config.host(),

@@ -7,9 +7,11 @@ import io.kvasir.control.placement.plan.PlacementLimits;
 import io.kvasir.control.placement.plan.ZonePolicy;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.Exposure;
 import io.kvasir.runtime.tls.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -171,6 +173,10 @@ public record ControlPlaneConfig(
     /// Whether the console requires a login.
     boolean hasUsers() {
         return users.isPresent() || overridable.isPresent();
+    }
+
+    public Exposure exposure() {
+        return new Exposure(host, Role.MEMBER, tls, !hasUsers());
     }
 
     PlacementLimits limits() {

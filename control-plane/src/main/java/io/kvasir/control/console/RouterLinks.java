@@ -138,12 +138,7 @@ public final class RouterLinks
     ///
     /// @param shared the cluster's settings, which a router omits from its report once it uses them
     public List<Account> accounts(Map<String, String> shared) {
-        List<Map<String, String>> reported =
-                reporting().map(link -> link.report.getSelfCheck().getSettingsMap()).toList();
-        if (!reported.isEmpty()) {
-            lastSettings = reported;
-        }
-        return Stream.concat(Stream.of(shared), lastSettings.stream())
+        return Stream.concat(Stream.of(shared), settings().stream())
                 .map(own ->
                         new Account(
                                 own.getOrDefault(REGION, shared.getOrDefault(REGION, "")),
@@ -151,6 +146,20 @@ public final class RouterLinks
                 .filter(account -> !account.region().isEmpty() && !account.id().isEmpty())
                 .distinct()
                 .toList();
+    }
+
+    /// Whether any of the routers that have reported last authenticates its callers.
+    public boolean haveUsers() {
+        return settings().stream().anyMatch(own -> "true".equals(own.get("users")));
+    }
+
+    private List<Map<String, String>> settings() {
+        List<Map<String, String>> reported =
+                reporting().map(link -> link.report.getSelfCheck().getSettingsMap()).toList();
+        if (!reported.isEmpty()) {
+            lastSettings = reported;
+        }
+        return lastSettings;
     }
 
     /// Adds the routers that this control plane has seen to its self-check.

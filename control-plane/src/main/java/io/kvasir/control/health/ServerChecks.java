@@ -41,6 +41,7 @@ public final class ServerChecks {
                         servers.stream().flatMap(each -> each.check().getRoutersList().stream()))
                 .ifPresent(checks.problems::add);
         checks.checkFiles();
+        checks.checkProtections();
         checks.compare(
                 Warning.USERS_DIFFER,
                 "the users and roles differ",
@@ -150,6 +151,24 @@ public final class ServerChecks {
                                         "%s could not reload %s, and the previous version stays in use"
                                                 .formatted(
                                                         CheckedServer.named(affected), setting))));
+    }
+
+    private void checkProtections() {
+        List<CheckedServer> insecure =
+                servers.stream()
+                        .filter(each -> each.check().getMissingProtectionsCount() > 0)
+                        .toList();
+        if (!insecure.isEmpty()) {
+            problems.add(
+                    Warning.INSECURE.problem(
+                            "the cluster is insecure: %s without %s"
+                                    .formatted(
+                                            CheckedServer.named(insecure),
+                                            String.join(
+                                                    ", ",
+                                                    index(SelfCheck::getMissingProtectionsList)
+                                                            .keySet()))));
+        }
     }
 
     private void addExpiring(String setting, List<CheckedServer> affected) {

@@ -17,6 +17,7 @@ public enum Warning {
             "if this lasts, see the server's log; until then, a removed key may still work there"),
     CERTIFICATE_EXPIRING(
             "replace the file with a renewed one; servers reload it without a restart"),
+    INSECURE("secure the cluster as docs/TLS.md says, and then remove the setting insecure"),
     FILE_REJECTED("correct the file that the server's log names, before the server restarts");
 
     private final String nextStep;

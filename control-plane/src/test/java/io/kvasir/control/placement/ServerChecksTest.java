@@ -95,6 +95,16 @@ class ServerChecksTest {
     }
 
     @Test
+    void warnsOfInsecureServers() {
+        assertThat(
+                        found(
+                                server("node", "a", check().addMissingProtections("tls: require")),
+                                server("node", "b", check())))
+                .containsExactly(
+                        "HEALTHY insecure: warning: the cluster is insecure: node a without tls: require");
+    }
+
+    @Test
     void aBrokenLinkOfALiveRouterIsAWarning() {
         CheckedServer dead = server("router", "a", check().addBrokenLinks("eu"));
         var alive =

@@ -10,9 +10,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -68,6 +70,7 @@ public final class ServerProcess {
     /// Whether this object started the process and has not stopped or killed it since.
     private volatile boolean started;
 
+    private volatile boolean isInsecure;
     private volatile long earlierLogBytes;
 
     ServerProcess(String name, Role role, Path directory) {
@@ -108,6 +111,11 @@ public final class ServerProcess {
     /// Sets the configuration for all later starts through this object.
     public void launchWith(Launch around) {
         launch = around;
+    }
+
+    /// Sets whether later starts through this object have the setting `insecure`.
+    public void setInsecure(boolean insecure) {
+        isInsecure = insecure;
     }
 
     public Launch launch() {
@@ -208,16 +216,25 @@ public final class ServerProcess {
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.startsWith("KVASIR_") && !name.startsWith("KVASIR_LOG_"));
-        if (role == Role.ROUTER) {
-            // Not in the settings file, where an earlier release would reject it.
-            builder.environment().put("KVASIR_TRIAL", "true");
-        }
-        builder.environment().putAll(launch.environment());
+        builder.environment().putAll(environment());
         if (isMachine()) {
             builder.environment().put("KVASIR_DATA", data().toString());
             builder.environment().put("KVASIR_STATE", directory.resolve("state").toString());
         }
         return builder;
+    }
+
+    /// Has the settings that an earlier release would reject in the settings file.
+    private SequencedMap<String, String> environment() {
+        SequencedMap<String, String> variables = new LinkedHashMap<>();
+        if (role == Role.ROUTER) {
+            variables.put("KVASIR_TRIAL", "true");
+        }
+        if (isInsecure) {
+            variables.put("KVASIR_INSECURE", "true");
+        }
+        variables.putAll(launch.environment());
+        return variables;
     }
 
     /// Prepares a command that runs as the server does: detached, and with its output in the log.
@@ -226,7 +243,7 @@ public final class ServerProcess {
     }
 
     private Starter.Program program() {
-        return new Starter.Program(javaOptions(), arguments(), launch.environment());
+        return new Starter.Program(javaOptions(), arguments(), environment());
     }
 
     private List<String> javaOptions() {

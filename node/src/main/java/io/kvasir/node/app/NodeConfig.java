@@ -3,10 +3,12 @@ package io.kvasir.node.app;
 import com.sun.management.OperatingSystemMXBean;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.Exposure;
 import io.kvasir.runtime.tls.TlsConfig;
 import io.kvasir.runtime.trace.TracingConfig;
 import java.lang.management.ManagementFactory;
@@ -180,5 +182,9 @@ public record NodeConfig(
                 TlsConfig.forMember(settings),
                 TracingConfig.forNode(settings),
                 ClusterSetting.overridable(settings));
+    }
+
+    public Exposure exposure() {
+        return new Exposure(bind, Role.MEMBER, tls, /* lacksUsers= */ false);
     }
 }

@@ -54,7 +54,7 @@ final class NodeRuntime {
 
     private InspectionService newInspection() {
         InspectionService service = new InspectionService("node", config.id().value(), registry);
-        service.addCheck(tls::check);
+        tls.report(service, config.exposure());
         return service.share("staleness-max", config.timing().stalenessMax())
                 .share("leader-leases", config.timing().leaderLeases())
                 .share("scrub-period", config.timing().scrubPeriod());

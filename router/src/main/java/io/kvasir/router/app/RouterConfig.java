@@ -1,11 +1,13 @@
 package io.kvasir.router.app;
 
 import io.kvasir.cache.ReplyCache;
+import io.kvasir.proto.tls.Role;
 import io.kvasir.router.grpc.CallDispatcher;
 import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.kvasir.runtime.tls.Exposure;
 import io.kvasir.runtime.trace.TracingConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,6 +146,10 @@ public record RouterConfig(
                             + ", which is half of the heap");
         }
         return bytes;
+    }
+
+    public Exposure exposure() {
+        return new Exposure(host, Role.ROUTER, security.tls(), !security.hasUsers());
     }
 
     public RouterConfig withPorts(int grpc, int http, int dynamodbEndpoint) {

@@ -11,6 +11,8 @@ import java.util.Optional;
 /// The security settings of a router.
 ///
 /// @param users the users file; it takes precedence over the cluster's users
+/// @param localKeysAreUsers whether the keys of `dynamodb-credentials` stand in for users, so that
+///   they protect the gRPC port too
 /// @param audit the data requests to audit
 /// @param auditFile if absent, the audit log goes to standard error
 /// @param encryptedVolumes whether the operator declares that all data is on encrypted volumes
@@ -18,6 +20,7 @@ import java.util.Optional;
 public record SecurityConfig(
         TlsConfig tls,
         Optional<Path> users,
+        boolean localKeysAreUsers,
         AuditLevel audit,
         Optional<Path> auditFile,
         boolean encryptedVolumes,
@@ -26,6 +29,7 @@ public record SecurityConfig(
             new SecurityConfig(
                     TlsConfig.OFF,
                     Optional.empty(),
+                    false,
                     AuditLevel.OFF,
                     Optional.empty(),
                     false,
@@ -34,9 +38,11 @@ public record SecurityConfig(
     static SecurityConfig from(Settings settings) {
         settings.rejectBlank("users");
         settings.rejectBlank("dynamodb-credentials");
+        TlsConfig tls = TlsConfig.forRouter(settings);
         return new SecurityConfig(
-                TlsConfig.forRouter(settings),
+                tls,
                 settings.optionalPath("users"),
+                settings.optionalPath("dynamodb-credentials").isPresent() && !tls.allowsInsecure(),
                 settings.choice(
                         ClusterSetting.AUDIT.key(), AuditLevel.OFF, List.of(AuditLevel.values())),
                 settings.optionalPath("audit-file"),
@@ -46,7 +52,7 @@ public record SecurityConfig(
 
     /// Whether callers are authenticated, and policies enforced.
     boolean hasUsers() {
-        return users.isPresent() || overridable.isPresent();
+        return users.isPresent() || overridable.isPresent() || localKeysAreUsers;
     }
 
     /// Whether requests are authorized or audited.

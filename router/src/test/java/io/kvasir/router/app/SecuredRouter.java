@@ -56,6 +56,11 @@ final class SecuredRouter implements AutoCloseable {
 
     /// @param users policy statements with single quotes, by user; none leaves `users` unset
     SecuredRouter(Path directory, Table table, Map<String, String> users) throws IOException {
+        this(directory, table, users, /* isInsecure= */ false);
+    }
+
+    SecuredRouter(Path directory, Table table, Map<String, String> users, boolean isInsecure)
+            throws IOException {
         this.directory = directory;
         controlPlane =
                 new FakeControlPlane(
@@ -75,6 +80,7 @@ final class SecuredRouter implements AutoCloseable {
         flags.put("tls-key", own.key().toString());
         flags.put("tls-authority", own.authority().toString());
         flags.put("audit", "all");
+        flags.put("insecure", Boolean.toString(isInsecure));
         flags.put("audit-file", directory.resolve("audit.log").toString());
         flags.put(
                 "dynamodb-credentials",

@@ -502,8 +502,20 @@ class SecuredRouterTest {
     }
 
     @Test
-    void withoutUsersOnlyAuditsAndWarns(@TempDir Path directory) throws IOException {
-        try (SecuredRouter open = new SecuredRouter(directory, TABLE, Map.of())) {
+    void localKeysAloneProtectGrpcToo(@TempDir Path directory) throws IOException {
+        try (SecuredRouter keyed = new SecuredRouter(directory, TABLE, Map.of())) {
+            assertThat(call(keyed.plain, "GetItem", GET)).contains("PERMISSION_DENIED");
+            assertThat(call(keyed.secure, "GetItem", GET)).contains("PERMISSION_DENIED");
+            assertThat(call(keyed.as("stranger"), "GetItem", GET)).contains("UNAUTHENTICATED");
+            assertThat(call(keyed.as("root"), "GetItem", GET)).startsWith("OK");
+            sdkGet(keyed, "http", "root", SECRET);
+        }
+    }
+
+    @Test
+    void insecureRouterWithoutUsersOnlyAuditsAndWarns(@TempDir Path directory) throws IOException {
+        try (SecuredRouter open =
+                new SecuredRouter(directory, TABLE, Map.of(), /* isInsecure= */ true)) {
             assertThat(call(open.plain, "DescribeTable", "@T"))
                     .contains("encrypted-volumes", "not enforced");
             assertThat(

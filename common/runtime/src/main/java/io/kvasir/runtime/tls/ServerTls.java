@@ -8,6 +8,7 @@ import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.TlsStatus;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,12 +21,9 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +107,7 @@ public final class ServerTls implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Loads the certificates, and warns if other machines can connect without TLS.
+    /// Loads the certificates.
     ///
     /// @param host the address that the server binds
     /// @throws InvalidArgumentException if a file is invalid
@@ -140,7 +138,6 @@ public final class ServerTls implements AutoCloseable {
         tls.bindMetrics();
         // A router's clients may use any name, such as that of a load balancer.
         tls.keepNames(role == Role.MEMBER ? List.of(host) : List.of());
-        warning(config, role, host).ifPresent(LOG::warn);
         return tls;
     }
 
@@ -168,38 +165,15 @@ public final class ServerTls implements AutoCloseable {
                 : CertificateNames.of(current).objectionTo(CertificateNames.of(next), hosts);
     }
 
-    static Optional<String> warning(TlsConfig config, Role role, String host) {
-        List<String> risks = new ArrayList<>();
-        if (role == Role.MEMBER && config.mode() != TlsMode.REQUIRE) {
-            risks.add(
-                    "tls is '"
-                            + config.mode().text()
-                            + "', so anyone who can connect can read or delete all data");
+    /// Adds the TLS state to a server's self-check. If a separate server is insecure, this also
+    /// reports and logs what it lacks.
+    public void report(InspectionService own, Exposure exposure) {
+        own.addCheck(this::check);
+        List<String> missing = exposure.missing();
+        if (members.isEmpty() && !missing.isEmpty()) {
+            LOG.warn("INSECURE: {}. See SECURITY.md", exposure.description());
+            own.addCheck(check -> check.addAllMissingProtections(missing));
         }
-        if (role == Role.ROUTER && !config.mode().dialsTls()) {
-            risks.add(
-                    "tls is '" + config.mode().text() + "', so traffic to nodes is not encrypted");
-        }
-        if (role == Role.ROUTER && config.clientMode() != TlsMode.REQUIRE) {
-            risks.add(
-                    "client-tls is '"
-                            + config.clientMode().text()
-                            + "', so clients can connect without encryption");
-        }
-        if (risks.isEmpty() || isLoopback(host)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                "INSECURE: this server listens on "
-                        + host
-                        + ", and "
-                        + String.join("; ", risks)
-                        + ". See docs/TLS.md");
-    }
-
-    private static boolean isLoopback(String host) {
-        InetAddress address = new InetSocketAddress(host, 0).getAddress();
-        return !host.isEmpty() && address != null && address.isLoopbackAddress();
     }
 
     private void bindMetrics() {

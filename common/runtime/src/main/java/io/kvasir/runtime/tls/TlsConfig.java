@@ -13,10 +13,17 @@ import java.util.Optional;
 /// @param httpMode for the admin HTTP port
 /// @param clientMode for a router's gRPC and DynamoDB ports
 /// @param clientFiles a separate certificate for those two ports; `NONE` to use `files`
+/// @param allowsInsecure whether the server is exempt from the rule in [Exposure]
 public record TlsConfig(
-        TlsMode mode, TlsMode httpMode, TlsMode clientMode, TlsFiles files, TlsFiles clientFiles) {
+        TlsMode mode,
+        TlsMode httpMode,
+        TlsMode clientMode,
+        TlsFiles files,
+        TlsFiles clientFiles,
+        boolean allowsInsecure) {
     public static final TlsConfig OFF =
-            new TlsConfig(TlsMode.OFF, TlsMode.OFF, TlsMode.OFF, TlsFiles.NONE, TlsFiles.NONE);
+            new TlsConfig(
+                    TlsMode.OFF, TlsMode.OFF, TlsMode.OFF, TlsFiles.NONE, TlsFiles.NONE, false);
 
     private static final List<TlsMode> LISTENER_MODES =
             List.of(TlsMode.OFF, TlsMode.ACCEPT, TlsMode.REQUIRE);
@@ -67,7 +74,8 @@ public record TlsConfig(
                 settings.choice("http-tls", TlsMode.OFF, LISTENER_MODES),
                 clientMode,
                 readFiles(settings, "tls", settings.optionalPath("tls-authority")),
-                clientFiles);
+                clientFiles,
+                settings.flag("insecure", false));
     }
 
     private static TlsFiles readFiles(Settings settings, String prefix, Optional<Path> authority) {

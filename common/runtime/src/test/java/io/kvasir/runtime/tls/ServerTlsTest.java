@@ -17,6 +17,7 @@ import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.tls.Role;
 import io.kvasir.proto.tls.TlsFiles;
 import io.kvasir.proto.tls.TlsMaterial;
+import io.kvasir.runtime.diagnostics.InspectionService;
 import io.kvasir.runtime.http.AdminServer;
 import io.kvasir.runtime.http.Metrics;
 import io.kvasir.runtime.http.Page;
@@ -24,6 +25,7 @@ import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.settings.Settings;
 import io.kvasir.runtime.settings.SettingsException;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -205,16 +207,23 @@ class ServerTlsTest {
         }
     }
 
-    @Test
-    void warnsOfPlainTextBeyondLoopback() {
-        assertThat(ServerTls.warning(TlsConfig.OFF, Role.MEMBER, HOST)).isEmpty();
-        assertThat(ServerTls.warning(config("tls", "require"), Role.MEMBER, "0.0.0.0")).isEmpty();
-        assertThat(ServerTls.warning(config("tls", "prefer"), Role.MEMBER, "0.0.0.0").orElseThrow())
-                .contains("INSECURE", "tls is 'prefer'");
-        assertThat(
-                        ServerTls.warning(config("tls", "require"), Role.ROUTER, "0.0.0.0")
-                                .orElseThrow())
-                .contains("client-tls is 'off'");
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, 0",
+        "localhost, 0",
+        "::1, 0",
+        "[::1], 0",
+        "0.0.0.0, 4",
+        "::, 4",
+        "'', 4"
+    })
+    void reportsWhatAnOpenRouterLacksBeyondLoopback(String host, int missing) {
+        var meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        InspectionService own = new InspectionService("router", "r", meters);
+        try (ServerTls open = ServerTls.start(TlsConfig.OFF, Role.ROUTER, host, meters)) {
+            open.report(own, new Exposure(host, Role.ROUTER, TlsConfig.OFF, true));
+            assertThat(own.selfCheck().getMissingProtectionsList()).hasSize(missing);
+        }
     }
 
     @ParameterizedTest
@@ -311,7 +320,8 @@ class ServerTlsTest {
                         TlsMode.OFF,
                         TlsMode.REQUIRE,
                         config("tls", "require").files(),
-                        TlsFiles.NONE);
+                        TlsFiles.NONE,
+                        false);
         TlsMaterial material =
                 opened.add(ServerTls.start(both, Role.ROUTER, HOST, registry))
                         .material()

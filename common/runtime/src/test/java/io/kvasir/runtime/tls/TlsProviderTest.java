@@ -308,7 +308,8 @@ class TlsProviderTest {
     private void start(
             Role role, TlsFiles files, Optional<MemberTls> member, TlsProvider preferred) {
         TlsConfig config =
-                new TlsConfig(TlsMode.REQUIRE, TlsMode.OFF, TlsMode.REQUIRE, files, TlsFiles.NONE);
+                new TlsConfig(
+                        TlsMode.REQUIRE, TlsMode.OFF, TlsMode.REQUIRE, files, TlsFiles.NONE, false);
         tls =
                 opened.add(
                         ServerTls.start(
