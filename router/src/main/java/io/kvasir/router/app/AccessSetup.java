@@ -2,6 +2,8 @@ package io.kvasir.router.app;
 
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.user.Users;
+import io.kvasir.access.user.UsersDocument;
 import io.kvasir.access.user.UsersFile;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.router.access.AccessControl;
@@ -82,6 +84,10 @@ final class AccessSetup {
             Closing parts) {
         Optional<Path> path = config.security().users();
         if (path.isEmpty()) {
+            if (held.isEmpty() && config.security().localKeysAreUsers()) {
+                Users none = Users.parse(UsersDocument.EMPTY);
+                return Optional.of(new Principals(() -> none, unrestrictedKeys(config)));
+            }
             return held.map(cluster -> cluster.principals(unrestrictedKeys(config)));
         }
         Account account = new Account(config.dynamodb().region(), config.dynamodb().account());

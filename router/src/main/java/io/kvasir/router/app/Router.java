@@ -195,7 +195,7 @@ public final class Router implements AutoCloseable {
     }
 
     private static void addChecks(RouterServices shared, InspectionService own) {
-        own.addCheck(shared.tls()::check);
+        shared.tls().report(own, shared.config().exposure());
         own.addCheck(shared.jobs()::check);
         own.addCheck(new NodePings(shared.core().execution().calls()::connections)::check);
         ComparedRouterSettings.report(
