@@ -36,6 +36,14 @@ final class EntryMemoryIT {
     }
 
     @Test
+    void fewGroupsGetLargeWindowsWithinTheBudget() {
+        assertThat(new EntryMemory(48 << 20, () -> 1).windowBytes()).isEqualTo(8 << 20);
+        assertThat(new EntryMemory(48 << 20, () -> 6).windowBytes()).isEqualTo(4 << 20);
+        assertThat(new EntryMemory(48 << 20, () -> 96).windowBytes()).isEqualTo(256 << 10);
+        assertThat(new EntryMemory(1 << 30, () -> 96).windowBytes()).isEqualTo(2 << 20);
+    }
+
+    @Test
     void evictsAppliedEntriesAndStillSendsThemToReturningFollower() throws IOException {
         try (TestCluster cluster = cluster()) {
             TestCluster.Node leader = cluster.leader();

@@ -10,6 +10,13 @@ public record EntryMemory(long limitBytes, IntSupplier groups) {
     /// More is useless: a follower that lags this far is sent whole segments.
     private static final long GROUP_BYTES_MAX = 4L << 20;
 
+    /// The largest window, which fills a link of 100 MB/s with a round trip of 80 ms.
+    private static final long WINDOW_BYTES_MAX = 8L << 20;
+
+    /// The total of the windows that exceed half of [#groupBytes]. It does not grow with the heap,
+    /// because a follower may have much less memory than its leader.
+    private static final long LARGE_WINDOWS_BYTES_MAX = 32L << 20;
+
     /// Ratis indexes every entry of a log on the heap, cached or not, with about this many bytes.
     private static final long INDEX_BYTES = 200;
 
@@ -34,6 +41,8 @@ public record EntryMemory(long limitBytes, IntSupplier groups) {
     /// The limit on the entries that a leader has in flight to one follower, and on the committed
     /// entries that a follower has not applied. One entry may exceed it.
     public long windowBytes() {
-        return groupBytes() / 2;
+        long share =
+                Math.min(limitBytes / 2, LARGE_WINDOWS_BYTES_MAX) / Math.max(1, groups.getAsInt());
+        return Math.clamp(share, groupBytes() / 2, WINDOW_BYTES_MAX);
     }
 }

@@ -14,6 +14,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
+import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollChannelOption;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollSocketChannel;
@@ -36,6 +37,16 @@ public final class PeerChannels implements AutoCloseable {
 
     /// TCP's own backoff would delay a reconnection after a network partition has healed.
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+
+    /// The HTTP/2 window of an incoming connection, and of each of its streams. It has room for all
+    /// that the leaders' own windows let them send (`EntryMemory`). So it does not limit a distant
+    /// peer, and the requests that one stalled group leaves unread do not stop the others.
+    private static final int WINDOW_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4 << 20, 64 << 20);
+
+    /// The limit on unsent bytes in a socket. The socket sends in order, whereas streams take turns
+    /// in front of it. A group's heartbeat therefore waits for no more of another group's backlog.
+    private static final long UNSENT_BYTES_MAX = 256 << 10;
 
     private final Optional<PeerNegotiator> incoming;
     private final Optional<PeerNegotiator> outgoing;
@@ -60,7 +71,8 @@ public final class PeerChannels implements AutoCloseable {
 
     public NettyServerBuilder serve(NettyServerBuilder server) {
         incoming.ifPresent(negotiator -> server.protocolNegotiator(negotiator));
-        return server.bossEventLoopGroup(threads)
+        return server.flowControlWindow(WINDOW_BYTES)
+                .bossEventLoopGroup(threads)
                 .workerEventLoopGroup(threads)
                 .channelType(EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
     }
@@ -105,6 +117,9 @@ public final class PeerChannels implements AutoCloseable {
                         .disableRetry()
                         .intercept(ages.to(address))
                         .directExecutor();
+        if (EPOLL) {
+            builder.withOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX);
+        }
         CodeInjectionForTesting.execute(CONNECTING, this, address, builder);
         routes.ifPresent(book -> builder.nameResolverFactory(new PeerResolver(book, address)));
         return outgoing.map(tls -> builder.sslContext(tls.outgoing(address)))
