@@ -107,7 +107,8 @@ final class SimulatedRouters {
     }
 
     private void advance(Link link) {
-        link.cursors().forEach(cursor -> world.attempt(() -> link.advance(cursor)));
+        int pages = world.faultOneIn(4) ? 3 : 1;
+        link.cursors().forEach(cursor -> world.attempt(() -> link.advance(cursor, pages)));
     }
 
     /// The network to another region.

@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
 ///
 /// - *New* (its position is 0): it cuts the peer's log, and notes the position of that cut.
 /// - *Scanning* (it has a next key): it copies the items and tombstones above the version that it
-///   already has, one page per step.
+///   already has, a few pages per step.
 /// - *Following*: it reads the log from its position. If the log has been trimmed beyond that, it
 ///   makes a new cut and scans again.
 /// - *Caught up* (it has a delay): its last read reached the end of the log, so it can wait there
@@ -206,8 +206,10 @@ public final class Link {
         cursors.put(range(parts.getFirst()).start(), joined.build());
     }
 
-    /// Replicates one page; empty if no cursor starts at the key any more.
-    public Optional<Progress> advance(Bytes start) {
+    /// Replicates one response of the peer; empty if no cursor starts at the key any more.
+    ///
+    /// @param pages the most pages that it may have
+    public Optional<Progress> advance(Bytes start, int pages) {
         LinkCursor cursor;
         synchronized (this) {
             cursor = cursors.get(start);
@@ -219,7 +221,7 @@ public final class Link {
             return Optional.of(startScan(cursor));
         }
         try {
-            return Optional.of(cursor.hasScanNext() ? scan(cursor) : follow(cursor));
+            return Optional.of(cursor.hasScanNext() ? scan(cursor, pages) : follow(cursor, pages));
         } catch (RequestFailedException e) {
             if (e.code() != ErrorCode.TRIMMED) {
                 replace(cursor, List.of(cursor.toBuilder().clearDelayMs().build()));
@@ -266,11 +268,12 @@ public final class Link {
         }
     }
 
-    private Progress scan(LinkCursor cursor) {
+    private Progress scan(LinkCursor cursor, int pages) {
         KeyRange rest = ClusterCodec.range(cursor.getScanNext(), cursor.getRange().getEnd());
         PeerPage page =
                 peer().scan(
                                 read(rest)
+                                        .setPages(pages)
                                         .setAfter(
                                                 Math.max(cursor.getScanned(), cursor.getReceived()))
                                         .build());
@@ -292,11 +295,12 @@ public final class Link {
                 .build();
     }
 
-    private Progress follow(LinkCursor cursor) {
+    private Progress follow(LinkCursor cursor, int pages) {
         long closedBefore = closed.get();
         PeerPage page =
                 peer().readLog(
                                 read(range(cursor))
+                                        .setPages(pages)
                                         .setAfter(cursor.getPosition())
                                         .setLongPoll(
                                                 cursor.hasDelayMs()

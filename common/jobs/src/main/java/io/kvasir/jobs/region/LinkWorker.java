@@ -45,7 +45,7 @@ final class LinkWorker {
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    /// @param catchUps limits the cursors that read full pages at a time, and so their memory
+    /// @param catchUps limits the full pages that cursors read at a time, and so their memory
     LinkWorker(Region region, Lease lease, Link link, Semaphore catchUps) {
         this.region = region;
         this.lease = lease;
@@ -106,10 +106,14 @@ final class LinkWorker {
 
     private @Nullable Void follow(Bytes start, LinkMetrics.Meters meters)
             throws InterruptedException {
+        PageWindow window = new PageWindow(catchUps, System::nanoTime);
         try {
             while (!threads.isShutdown()) {
                 try {
-                    Optional<Link.Progress> progress = advance(start);
+                    Optional<Link.Progress> progress =
+                            link.isCaughtUp(start)
+                                    ? link.advance(start, 1)
+                                    : window.run(pages -> link.advance(start, pages));
                     errors.remove(Optional.of(start));
                     if (progress.isEmpty()) {
                         break;
@@ -124,18 +128,6 @@ final class LinkWorker {
             return null;
         } finally {
             running.remove(start);
-        }
-    }
-
-    private Optional<Link.Progress> advance(Bytes start) throws InterruptedException {
-        if (link.isCaughtUp(start)) {
-            return link.advance(start);
-        }
-        catchUps.acquire();
-        try {
-            return link.advance(start);
-        } finally {
-            catchUps.release();
         }
     }
 

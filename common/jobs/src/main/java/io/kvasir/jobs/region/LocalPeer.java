@@ -209,13 +209,12 @@ public final class LocalPeer implements Peer {
     public PeerPage scan(PeerReadRequest request) {
         LocalReplica replica = source(request.getRoute());
         TableKeys keys = new TableKeys(replica.table().keyspace());
+        Deadline deadline = Region.deadline();
         ScanPage page =
-                region.storage()
-                        .scan(
-                                keys.global(request.getRange()),
-                                request.getAfter(),
-                                true,
-                                Region.deadline());
+                JoinedPages.scan(
+                        keys.global(request.getRange()),
+                        request.getPages(),
+                        range -> region.storage().scan(range, request.getAfter(), true, deadline));
         return page(replica, page.records())
                 .setRest(keys.relative(page.rest().map(KeyRange::start).orElse(null)))
                 .build();
@@ -227,16 +226,17 @@ public final class LocalPeer implements Peer {
         TableKeys keys = new TableKeys(replica.table().keyspace());
         KeyRange range = keys.global(request.getRange());
         Duration wait = replica.isChanging() ? Coordinator.BUSY_PERIOD : LONG_POLL;
+        Deadline deadline = Region.deadline();
         LogPage page =
-                region.storage()
-                        .readLog(
-                                new LogRead(
-                                        range,
-                                        request.getAfter(),
-                                        Long.MAX_VALUE,
-                                        true,
-                                        request.getLongPoll() ? wait : Duration.ZERO),
-                                Region.deadline());
+                JoinedPages.readLog(
+                        new LogRead(
+                                range,
+                                request.getAfter(),
+                                Long.MAX_VALUE,
+                                true,
+                                request.getLongPoll() ? wait : Duration.ZERO),
+                        request.getPages(),
+                        read -> region.storage().readLog(read, deadline));
         return page(replica, page.records().stream().map(LogRecord::getState).toList())
                 .setRest(
                         page.range().equals(range)

@@ -34,7 +34,7 @@ public final class RegionJobs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegionJobs.class);
     private static final String COORDINATOR = "region-coordinator";
     private static final int JOBS_MAX = LocalPeer.WATCHED_LOGS_MAX;
-    private static final int CATCH_UPS_PER_PEER_MAX = 8;
+    private static final int PAGES_PER_PEER_MAX = 8;
     private static final Duration GOSSIP_PERIOD = Duration.ofSeconds(5);
     private static final Duration IDLE_GOSSIP_PERIOD_MIN = Duration.ofMinutes(1);
     private static final Duration IDLE_CUT_PERIOD = Duration.ofSeconds(30);
@@ -81,7 +81,7 @@ public final class RegionJobs implements AutoCloseable {
             return IDLE_CUT_PERIOD;
         });
         repeat(() -> idle.poll() ? IDLE_POLL_PAUSE : LocalPeer.LONG_POLL);
-        return new LinkRun(region, shared, idle, new Semaphore(CATCH_UPS_PER_PEER_MAX, true));
+        return new LinkRun(region, shared, idle, new Semaphore(PAGES_PER_PEER_MAX, true));
     }
 
     /// @param step returns the pause after it

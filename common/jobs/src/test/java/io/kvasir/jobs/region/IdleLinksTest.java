@@ -89,7 +89,7 @@ class IdleLinksTest {
         state.addCursorsBuilder().setPosition(CAUGHT_UP).setReceived(CAUGHT_UP);
         Link link = new Link(region, state.build());
         assertThat(idle.offer(link).hasEnded()).isTrue();
-        assertThat(link.advance(Bytes.EMPTY)).isPresent();
+        assertThat(link.advance(Bytes.EMPTY, 1)).isPresent();
         return link;
     }
 
