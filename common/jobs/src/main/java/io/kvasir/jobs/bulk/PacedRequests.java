@@ -27,10 +27,6 @@ import java.util.stream.IntStream;
 /// The item requests of one attempt. It binds them to the table's id, waits while they are
 /// throttled, and keeps reads and writes each within the job's rate.
 final class PacedRequests {
-    /// Enough to share a log entry's cost, and few enough that other writes do not wait long behind
-    /// them.
-    private static final int WAVE_WRITES_MAX = 128;
-
     private static final int READ_UNIT_BYTES = 4096;
     private static final int WAVES_PER_SECOND = 10;
     private static final int THROTTLED_ROUNDS_MAX = 10;
@@ -42,6 +38,7 @@ final class PacedRequests {
     private final BulkState job;
     private final long unitsPerSecond;
     private final Semaphore turns;
+    private final WaveSize waves = new WaveSize();
     private long nextWaveNanos;
     private long nextReadNanos;
 
@@ -77,7 +74,9 @@ final class PacedRequests {
 
     /// The most writes that may be in flight together.
     int waveWritesMax() {
-        return Math.clamp(unitsPerSecond / WAVES_PER_SECOND, 1, WAVE_WRITES_MAX);
+        // A failed condition may return a whole item, so those waves stay small.
+        int writes = job.getPut().getReportsConditions() ? WaveSize.WRITES_MIN : waves.writes();
+        return Math.clamp(unitsPerSecond / WAVES_PER_SECOND, 1, writes);
     }
 
     /// Returns the idempotency token of a write, which is the same in every attempt.
@@ -105,6 +104,7 @@ final class PacedRequests {
                 .sleep(Duration.ofNanos(Math.max(0, nextWaveNanos - context.nanos().getAsLong())));
         long start = context.nanos().getAsLong();
         List<Outcome<WriteReply>> outcomes = execute(wave);
+        waves.completed(wave.size(), context.nanos().getAsLong() - start);
         double units =
                 outcomes.stream()
                         .mapToDouble(each ->
