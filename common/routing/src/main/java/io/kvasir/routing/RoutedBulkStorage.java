@@ -226,10 +226,10 @@ final class RoutedBulkStorage implements BulkStorage {
     }
 
     @Override
-    public boolean fill(List<ItemRecord> records, Deadline deadline) {
+    public int fill(List<ItemRecord> records, Deadline deadline) {
         Map<ByteString, ItemRecord> last = new LinkedHashMap<>();
         records.forEach(record -> last.put(record.getKey(), record));
-        return load(OptionalLong.empty(), last.values(), deadline).hasClients();
+        return load(OptionalLong.empty(), last.values(), deadline).stepScale();
     }
 
     /// Sends at most one request to a partition at a time. Otherwise a key's writes could overtake

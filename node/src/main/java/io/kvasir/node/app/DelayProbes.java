@@ -190,6 +190,15 @@ final class DelayProbes {
         }
     }
 
+    /// The best round trip to the nearest peer that responds; 0 if there is none.
+    synchronized long nearestNanos() {
+        return peers.values().stream()
+                .filter(peer -> peer.connected)
+                .mapToLong(peer -> peer.bestNanos)
+                .min()
+                .orElse(0);
+    }
+
     /// Whether a ping was lost recently.
     synchronized boolean suspectsLoss() {
         return lostNanos != null && nanos.getAsLong() - lostNanos < SUSPICION_NANOS;

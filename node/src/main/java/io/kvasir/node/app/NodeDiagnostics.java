@@ -84,6 +84,7 @@ final class NodeDiagnostics {
                 DelayProbes.PING_PAUSE,
                 () -> {
                     ping.run();
+                    host.replicas().pacer().onRoundTrip(probes.nearestNanos());
                     fast.runIf(probes.suspectsLoss());
                 });
         threads.every(

@@ -79,8 +79,8 @@ final class FeedBatch {
 
     /// Reads the next items of a backfill that is in progress.
     ///
-    /// @param hasClients whether requests would wait behind a large batch
-    static FeedBatch ofBackfill(FedIndex fed, FeedProgress from, boolean hasClients) {
+    /// @param stepScale see [FeedRound#isFullForBackfill]
+    static FeedBatch ofBackfill(FedIndex fed, FeedProgress from, int stepScale) {
         FeedBatch batch = new FeedBatch(fed, from, RECORDS_MAX);
         KeyRange owned = fed.state().range().intersection(GlobalKey.keyspaceRange(fed.table()));
         KeyRange unread = new KeyRange(from.backfillFrom().orElseThrow(), null);
@@ -92,20 +92,20 @@ final class FeedBatch {
                             Space.ITEM.range(rest),
                             Direction.FORWARD,
                             Tier.ONCE,
-                            (key, value) -> batch.addItem(key, value, hasClients));
+                            (key, value) -> batch.addItem(key, value, stepScale));
         }
         Optional<Bytes> next =
-                batch.round.isFullForBackfill(hasClients)
+                batch.round.isFullForBackfill(stepScale)
                         ? Optional.of(Space.inner(Objects.requireNonNull(batch.last)).successor())
                         : Optional.empty();
         batch.progress = from.withBackfill(next);
         return batch;
     }
 
-    private boolean addItem(Bytes key, Bytes value, boolean hasClients) {
+    private boolean addItem(Bytes key, Bytes value, int stepScale) {
         round.add(key, value);
         last = key;
-        return !round.isFullForBackfill(hasClients);
+        return !round.isFullForBackfill(stepScale);
     }
 
     FeedRound round() {

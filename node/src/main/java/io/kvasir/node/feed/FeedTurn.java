@@ -27,6 +27,10 @@ final class FeedTurn {
     /// Partitions that take longer are fed separately, so they do not delay the others.
     private static final long RESPONSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 
+    /// The further time for distant replicas. A partition gets up to three steps, one after the
+    /// other, and each takes a round trip to its leader and one to a follower.
+    private static final int RESPONSE_ROUND_TRIPS = 6;
+
     private final Shared feed;
     private final FedIndex fed;
     private final OpenSession session;
@@ -115,7 +119,8 @@ final class FeedTurn {
         if (part == null) {
             session.roundBegunNanos = now();
         }
-        return deliver(FeedBatch.ofBackfill(fed, from, feed.pacer.hasClients()));
+        int stepScale = feed.pacer.hasClients() ? feed.pacer.stepScale() : 0;
+        return deliver(FeedBatch.ofBackfill(fed, from, stepScale));
     }
 
     /// Holds a batch back until its newest change is `delayMs` old, so that a backlog of older
@@ -259,10 +264,10 @@ final class FeedTurn {
         return feed.nanoTime.getAsLong();
     }
 
-    private static List<KeyRange> lateRanges(List<PartitionResult> results) {
+    private List<KeyRange> lateRanges(List<PartitionResult> results) {
+        long lateNanos = RESPONSE_NANOS_MAX + RESPONSE_ROUND_TRIPS * feed.pacer.roundTripNanos();
         return results.stream()
-                .filter(each ->
-                        each.result() != StepResult.ACCEPTED || each.nanos() > RESPONSE_NANOS_MAX)
+                .filter(each -> each.result() != StepResult.ACCEPTED || each.nanos() > lateNanos)
                 .map(PartitionResult::keys)
                 .distinct()
                 .toList();

@@ -30,6 +30,11 @@ import java.util.function.LongSupplier;
 /// *peers* count as well: the nodes that share a partition with this one. Heartbeats carry their
 /// shares.
 ///
+/// Distance is no reason to slow down, because background work does not cause it. A request that
+/// needs a quorum may therefore take two round trips to the nearest peer longer before it is slow:
+/// its own, and one that is in flight when it arrives. The small steps also grow with that round
+/// trip ([#stepScale]), or each job would write only one of them per commit.
+///
 /// Invariants:
 ///
 /// - Each kind of work gets at least the minimum of its [Priority], so none starves on a node that
@@ -59,6 +64,12 @@ public final class BackgroundPacer implements AutoCloseable {
     /// How long a request, or the peers' share, counts as a sign of clients. It spans a lost
     /// heartbeat.
     static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// The part of a round trip for which a small step grows by its usual size. It is about the
+    /// time of a commit between nearby nodes.
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final int STEP_SCALE_MAX = 16;
 
     /// The range of the share for a kind of work.
     public enum Priority {
@@ -95,6 +106,7 @@ public final class BackgroundPacer implements AutoCloseable {
     private long requestedNanos;
     private double peerShare;
     private long peerShareNanos;
+    private volatile long roundTripNanos;
     private volatile boolean closed;
 
     /// @param nanos the monotonic clock
@@ -108,10 +120,19 @@ public final class BackgroundPacer implements AutoCloseable {
 
     /// Records the latency of a client's request for single items.
     public void observe(long latencyNanos) {
+        observe(latencyNanos, SLOW_NANOS);
+    }
+
+    /// Like [#observe(long)], for a write or a strong read.
+    public void observeWithQuorum(long latencyNanos) {
+        observe(latencyNanos, SLOW_NANOS + 2 * roundTripNanos);
+    }
+
+    private void observe(long latencyNanos, long slowNanos) {
         requests.increment();
         timed.increment();
         timedNanos.add(latencyNanos);
-        if (latencyNanos > SLOW_NANOS) {
+        if (latencyNanos > slowNanos) {
             slow.increment();
         }
     }
@@ -162,6 +183,21 @@ public final class BackgroundPacer implements AutoCloseable {
     /// Whether this node or a peer has served a client lately.
     public synchronized boolean hasClients() {
         return reportedShare() > 0 || havePeersClients(nanos.getAsLong());
+    }
+
+    /// @param nearestNanos the best round trip to the nearest peer; 0 if there is none
+    public void onRoundTrip(long nearestNanos) {
+        roundTripNanos = nearestNanos;
+    }
+
+    public long roundTripNanos() {
+        return roundTripNanos;
+    }
+
+    /// The factor, from 1 to 16, by which the small steps beside clients may be larger. Such a step
+    /// then delays a write by the same part of its latency at any distance.
+    public int stepScale() {
+        return Math.clamp(roundTripNanos / STEP_NANOS, 1, STEP_SCALE_MAX);
     }
 
     private boolean havePeersClients(long now) {

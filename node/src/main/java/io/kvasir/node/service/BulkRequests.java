@@ -422,7 +422,10 @@ final class BulkRequests {
 
     private LoadResponse response(
             Replica replica, List<LoadCommand> commands, List<CommandOutcome> outcomes) {
-        LoadResponse.Builder response = LoadResponse.newBuilder().setHasClients(pacer.hasClients());
+        LoadResponse.Builder response =
+                LoadResponse.newBuilder()
+                        .setHasClients(pacer.hasClients())
+                        .setStepScale(pacer.stepScale());
         for (int i = 0; i < outcomes.size(); i++) {
             if (outcomes.get(i) instanceof WriteOutcome.Failed failed) {
                 response.addOutcomes(LoadOutcome.LOAD_OUTCOME_UNSPECIFIED);

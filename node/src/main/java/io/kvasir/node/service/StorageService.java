@@ -55,6 +55,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -255,7 +256,10 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         // The pacer slows jobs down when clients' requests are slow. Requests to the job table do
         // not count as such, or a job would slow down because of its own checkpoints.
         if (!meters.isOfJobs(RequestKeyspaces.of(request))) {
-            reply.onSend(() -> pacer.observe(caller.now() - caller.times().begunNanos));
+            boolean isLocal =
+                    request.hasRead() && request.getRead().getConsistency() != Consistency.STRONG;
+            LongConsumer observer = isLocal ? pacer::observe : pacer::observeWithQuorum;
+            reply.onSend(() -> observer.accept(caller.now() - caller.times().begunNanos));
         }
         switch (request.getRequestCase()) {
             case READ ->

@@ -254,17 +254,17 @@ class BulkStorageIT {
                 .during(Duration.ofMillis(500))
                 .until(() -> {
                     readThroughPipeline(jobs);
-                    return !bulk.fill(records, deadline());
+                    return bulk.fill(records, deadline()) == 0;
                 });
         await().atMost(TestNodes.TIMEOUT)
                 .until(() -> {
                     readThroughPipeline(new KeyspaceId(6));
-                    return bulk.fill(records, deadline());
+                    return bulk.fill(records, deadline()) > 0;
                 });
-        await().atMost(TestNodes.TIMEOUT).until(() -> !bulk.fill(records, deadline()));
+        await().atMost(TestNodes.TIMEOUT).until(() -> bulk.fill(records, deadline()) == 0);
 
         nodes.reportPeerShare(0.5);
-        assertThat(bulk.fill(records, deadline())).isTrue();
+        assertThat(bulk.fill(records, deadline())).isPositive();
     }
 
     private static void readThroughPipeline(KeyspaceId table) throws Exception {

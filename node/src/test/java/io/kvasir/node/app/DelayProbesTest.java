@@ -51,6 +51,15 @@ class DelayProbesTest {
     }
 
     @Test
+    void distanceIgnoresABriefOverloadAndAPeerThatIsDown() {
+        peersAfter(3, 40, Status.OK);
+        peersAfter(5, 300, Status.OK);
+        assertThat(probes.nearestNanos() / 1_000_000).isEqualTo(40);
+        peersAfter(1, 0, Status.UNAVAILABLE);
+        assertThat(probes.nearestNanos()).isZero();
+    }
+
+    @Test
     void aLongStartIsNeitherUptimeNorAPause() {
         nowMs += 60_000;
         assertThat(probes.report().getUptimeMs()).isZero();

@@ -39,6 +39,29 @@ class BackgroundPacerTest {
     }
 
     @Test
+    void distanceAloneMakesNoRequestSlow() {
+        pacer.onRoundTrip(40 * FAST);
+        assertThat(shareAfter(() -> pacer.observeWithQuorum(85 * FAST))).isOne();
+        assertThat(shareAfter(() -> pacer.observeWithQuorum(95 * FAST))).isEqualTo(0.5);
+        assertThat(shareAfter(() -> pacer.observe(SLOW))).isEqualTo(0.25);
+    }
+
+    private double shareAfter(Runnable request) {
+        request.run();
+        return interval(0, 0);
+    }
+
+    @Test
+    void stepsGrowWithTheDistance() {
+        pacer.onRoundTrip(2 * FAST);
+        assertThat(pacer.stepScale()).isOne();
+        pacer.onRoundTrip(40 * FAST);
+        assertThat(pacer.stepScale()).isEqualTo(8);
+        pacer.onRoundTrip(1000 * FAST);
+        assertThat(pacer.stepScale()).isEqualTo(16);
+    }
+
+    @Test
     void hasClientsForAShortTimeAfterARequest() {
         assertThat(pacer.hasClients()).isFalse();
         interval(0, 1);

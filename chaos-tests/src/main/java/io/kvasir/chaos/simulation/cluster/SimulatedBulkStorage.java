@@ -103,7 +103,7 @@ public abstract class SimulatedBulkStorage implements BulkStorage {
     }
 
     @Override
-    public boolean fill(List<ItemRecord> records, Deadline deadline) {
+    public int fill(List<ItemRecord> records, Deadline deadline) {
         throw new UnsupportedOperationException("no simulation fills a table");
     }
 }

@@ -7,6 +7,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.IndexKeys;
+import io.kvasir.node.feed.IndexBarriers;
 import io.kvasir.node.feed.IndexFeeder;
 import io.kvasir.node.partition.FeedProgress;
 import io.kvasir.node.partition.PartitionState;
@@ -14,6 +15,7 @@ import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.stream.ChangeRecord;
+import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
@@ -97,6 +99,15 @@ final class Feeds {
     /// Sets the pace of the index partition that holds each key.
     void setPaces(Function<Bytes, Pace> newPaces) {
         paces = newPaces;
+    }
+
+    /// The barriers of the node that has this replica.
+    IndexBarriers barriers(Replica replica) {
+        return feeding.values().stream()
+                .filter(each -> each.of.all().contains(replica))
+                .findFirst()
+                .orElseThrow()
+                .feeder;
     }
 
     /// The time of the oldest change that is not in its index yet, if there is one.

@@ -201,7 +201,7 @@ public final class BackupRun extends TransactionScenario {
 
         /// The keyspace is the number of a restore.
         @Override
-        public boolean fill(List<ItemRecord> records, Deadline deadline) {
+        public int fill(List<ItemRecord> records, Deadline deadline) {
             for (ItemRecord record : records) {
                 delay();
                 Restored into =
@@ -213,7 +213,7 @@ public final class BackupRun extends TransactionScenario {
                 }
                 into.put(record.getKey().substring(GlobalKey.KEYSPACE_BYTES), record.getItem());
             }
-            return false;
+            return 0;
         }
 
         @Override

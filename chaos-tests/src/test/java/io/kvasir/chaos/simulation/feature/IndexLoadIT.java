@@ -7,6 +7,7 @@ import io.kvasir.chaos.simulation.cluster.SimulatedIndexPartitions.Pace;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.table.Index;
+import io.kvasir.node.feed.IndexBarriers;
 import io.kvasir.node.replica.Replica;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,28 @@ class IndexLoadIT {
         assertThat(differences(_ -> true)).isEmpty();
     }
 
+    @Test
+    void distantIndexServesStrongReadsDuringWrites() {
+        run.add(index);
+        long roundTripNanos = Duration.ofMillis(100).toNanos();
+        run.nodes().onEachNode(node -> node.pacer().onRoundTrip(roundTripNanos));
+        run.feeds.setPaces(_ -> Pace.SLOW);
+        run.every(PAUSE_MAX, () -> run.write(run.random().nextInt(KEYS), 0));
+        run.runFor(Duration.ofSeconds(2));
+
+        Replica leader = run.controlPlane().serving().getFirst();
+        var written =
+                new IndexBarriers.Requirement(
+                        run.table.keyspace,
+                        index.keyspace(),
+                        leader.state().epoch(),
+                        leader.state().hybridTime());
+        var passed = run.feeds.barriers(leader).pass(leader, written, Long.MAX_VALUE / 2);
+        run.runFor(Duration.ofSeconds(5));
+
+        assertThat(passed).isCompletedWithValue(true);
+    }
+
     private void writeWhileSecondPartitionIs(Pace pace, Duration time) {
         run.add(index);
         run.controlPlane().split(middle);
@@ -88,9 +111,21 @@ class IndexLoadIT {
         assertThat(backfill(null)).isLessThan(backfill(Duration.ofMillis(1)).dividedBy(2));
     }
 
-    /// @param latency that the nodes report for the concurrent writes; null if they report none
+    @Test
+    void backfillBesideClientsTakesLargerStepsBetweenDistantNodes() {
+        Duration fast = Duration.ofMillis(1);
+        assertThat(backfill(fast, Duration.ofMillis(40))).isLessThan(backfill(fast).dividedBy(2));
+    }
+
     private static Duration backfill(Duration latency) {
+        return backfill(latency, Duration.ZERO);
+    }
+
+    /// @param latency that the nodes report for the concurrent writes; null if they report none
+    /// @param roundTrip that the nodes report; the simulated network stays as it is
+    private static Duration backfill(Duration latency, Duration roundTrip) {
         QuietTable run = new QuietTable();
+        run.nodes().onEachNode(node -> node.pacer().onRoundTrip(roundTrip.toNanos()));
         run.add(run.table.keysOnlyIndex);
         for (int i = 0; i < 4_000; i++) {
             run.write(i, 0);

@@ -3,8 +3,8 @@ package io.kvasir.jobs.backup;
 import io.grpc.Deadline;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntBiFunction;
 
 /// The writer of a restore's or an import's batches, which yields to clients (decision 23).
 ///
@@ -13,18 +13,24 @@ import java.util.function.Supplier;
 /// therefore says whether the nodes have clients. While they do, this writer sends one small step
 /// at a time, and the nodes pace it by delaying their responses. The first step is always small.
 ///
+/// A step takes one commit, so the nodes also say by which factor it may grow if their replicas are
+/// far apart. Steps never overlap, so the last record of a key wins.
+///
 /// Each step has its own deadline, so a batch completes however much it is slowed down.
 public final class PacedFill {
     static final int STEP_BYTES_MAX = 64 << 10;
     static final int STEP_RECORDS_MAX = 128;
 
-    private final BiPredicate<List<ItemRecord>, Deadline> fill;
+    private final ToIntBiFunction<List<ItemRecord>, Deadline> fill;
     private final Supplier<Deadline> deadlines;
-    private boolean hasClients = true;
+
+    /// The size of the next step, in small steps; 0 for no limit.
+    private int scale = 1;
 
     /// @param fill [BulkStorage#fill]
     /// @param deadlines supplies the deadline of each step
-    public PacedFill(BiPredicate<List<ItemRecord>, Deadline> fill, Supplier<Deadline> deadlines) {
+    public PacedFill(
+            ToIntBiFunction<List<ItemRecord>, Deadline> fill, Supplier<Deadline> deadlines) {
         this.fill = fill;
         this.deadlines = deadlines;
     }
@@ -33,19 +39,19 @@ public final class PacedFill {
     public void write(List<ItemRecord> batch) {
         for (int done = 0; done < batch.size(); ) {
             List<ItemRecord> rest = batch.subList(done, batch.size());
-            int step = hasClients ? smallStep(rest) : rest.size();
-            hasClients = fill.test(rest.subList(0, step), deadlines.get());
+            int step = scale > 0 ? smallStep(rest) : rest.size();
+            scale = fill.applyAsInt(rest.subList(0, step), deadlines.get());
             done += step;
         }
     }
 
     /// Returns the number of leading records that fit a step, which is at least one.
-    private static int smallStep(List<ItemRecord> records) {
-        int countMax = Math.min(records.size(), STEP_RECORDS_MAX);
+    private int smallStep(List<ItemRecord> records) {
+        int countMax = Math.min(records.size(), scale * STEP_RECORDS_MAX);
         long bytes = 0;
         for (int i = 0; i < countMax; i++) {
             bytes += records.get(i).getSerializedSize();
-            if (i > 0 && bytes > STEP_BYTES_MAX) {
+            if (i > 0 && bytes > (long) scale * STEP_BYTES_MAX) {
                 return i;
             }
         }

@@ -538,7 +538,7 @@ class IdleRecoveryTest {
         }
 
         @Override
-        public boolean fill(List<ItemRecord> records, Deadline deadline) {
+        public int fill(List<ItemRecord> records, Deadline deadline) {
             throw new AssertionError();
         }
 

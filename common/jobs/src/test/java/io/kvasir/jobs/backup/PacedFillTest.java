@@ -16,6 +16,7 @@ class PacedFillTest {
     private final List<Integer> steps = new ArrayList<>();
     private final List<ItemRecord> written = new ArrayList<>();
     private int deadlines;
+    private int scale = 1;
 
     /// @param hasClients the response to each step, by its number
     private PacedFill fill(IntPredicate hasClients) {
@@ -23,7 +24,7 @@ class PacedFillTest {
                 (records, _) -> {
                     steps.add(records.size());
                     written.addAll(records);
-                    return hasClients.test(steps.size());
+                    return hasClients.test(steps.size()) ? scale : 0;
                 },
                 () -> Deadline.after(++deadlines, TimeUnit.SECONDS));
     }
@@ -50,6 +51,15 @@ class PacedFillTest {
         fill(_ -> true).write(batch);
         assertThat(steps).containsExactly(6, 6, 2);
         assertThat(deadlines).isEqualTo(3);
+        assertThat(written).isEqualTo(batch);
+    }
+
+    @Test
+    void stepsBesideClientsGrowWithTheDistance() {
+        scale = 8;
+        List<ItemRecord> batch = batch(110, 10_000);
+        fill(_ -> true).write(batch);
+        assertThat(steps).containsExactly(6, 52, 52);
         assertThat(written).isEqualTo(batch);
     }
 

@@ -118,7 +118,7 @@ class RangeCopierTest {
         }
 
         @Override
-        public boolean fill(List<ItemRecord> records, Deadline deadline) {
+        public int fill(List<ItemRecord> records, Deadline deadline) {
             throw new AssertionError();
         }
 

@@ -145,7 +145,7 @@ final class RevertiblePartitions implements BulkStorage {
     }
 
     @Override
-    public boolean fill(List<ItemRecord> records, Deadline deadline) {
+    public int fill(List<ItemRecord> records, Deadline deadline) {
         throw new AssertionError();
     }
 

@@ -66,8 +66,10 @@ public interface BulkStorage {
     /// it. Fails with `PRECONDITION_FAILED` once the filling has ended. Nodes delay their response
     /// while clients' requests are slow.
     ///
-    /// @return whether the nodes have clients, whose requests would wait behind a large call
-    boolean fill(List<ItemRecord> records, Deadline deadline);
+    /// @return 0 if the nodes have no clients. Otherwise their requests would wait behind a large
+    ///   call, and this is the factor by which a small one may grow because of the replicas'
+    ///   distance
+    int fill(List<ItemRecord> records, Deadline deadline);
 
     /// Applies writes of other regions, each unless its key has a later one. Waits for locked
     /// items, for versions more than a second ahead, and for the table's rules to have this

@@ -82,8 +82,10 @@ public final class FeedRound {
     }
 
     /// Like `isFull`, for a backfill round.
-    public boolean isFullForBackfill(boolean hasClients) {
-        int divisor = hasClients ? BACKFILL_DIVISOR : 1;
+    ///
+    /// @param stepScale the factor by which a round beside clients may grow; 0 without clients
+    public boolean isFullForBackfill(int stepScale) {
+        int divisor = stepScale == 0 ? 1 : Math.ceilDiv(BACKFILL_DIVISOR, stepScale);
         return currentEntries.size() >= ITEMS_MAX / divisor || bytes >= BYTES_MAX / divisor;
     }
 

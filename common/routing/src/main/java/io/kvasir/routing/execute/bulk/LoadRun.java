@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A run of restored, imported or replicated writes. All are safe to resend, also when throttled.
 public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
@@ -28,8 +29,8 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     private static final int GROUP_RECORDS_MAX = 512;
 
     /// @param outcomes one for each record
-    /// @param hasClients whether a node reported clients
-    public record Result(List<LoadOutcome> outcomes, boolean hasClients) {}
+    /// @param stepScale the lowest of the nodes that reported clients; 0 if none did
+    public record Result(List<LoadOutcome> outcomes, int stepScale) {}
 
     record Load(int index, Bytes key, ItemRecord record) implements KeyedRun.Pending {
         @Override
@@ -42,7 +43,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     private final OptionalLong generation;
     private final LoadOutcome[] outcomes;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
-    private volatile boolean hasClients;
+    private final AtomicInteger stepScale = new AtomicInteger();
 
     private LoadRun(Execution execution, OptionalLong generation, int records, Deadline deadline) {
         super(execution, deadline);
@@ -113,7 +114,8 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     protected Optional<Retry<Load>> settle(
             Partition partition, LoadResponse reply, List<Load> loads) {
         if (reply.getHasClients()) {
-            hasClients = true;
+            int scale = Math.max(1, reply.getStepScale());
+            stepScale.updateAndGet(lowest -> lowest == 0 ? scale : Math.min(lowest, scale));
         }
         List<Load> again = new ArrayList<>();
         for (int i = 0; i < loads.size(); i++) {
@@ -141,6 +143,6 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
 
     @Override
     protected void finish() {
-        result.complete(new Result(List.of(outcomes), hasClients));
+        result.complete(new Result(List.of(outcomes), stepScale.get()));
     }
 }
