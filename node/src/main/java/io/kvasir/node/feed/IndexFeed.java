@@ -179,6 +179,8 @@ final class IndexFeed {
 
     /// Opens a session if there is work. That costs a log entry, so an idle index gets none.
     private CompletableFuture<Next> start(FedIndex fed, long term) {
+        // Also an idle feed needs the map, or its first change would fail, and wait for a backoff.
+        partitions.connect();
         PartitionState state = fed.state();
         endSession();
         if (fed.stored().filter(stored -> stored.isAheadOf(state.hybridTime())).isPresent()) {

@@ -8,6 +8,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// A client for the partitions that hold global indexes, on any node.
 public interface IndexPartitions {
+    /// Begins to fetch the partition map, unless that has begun. Does not wait for it.
+    default void connect() {}
+
     /// The partition that holds a key, if known.
     Optional<Partition> at(Bytes key);
 

@@ -35,6 +35,11 @@ public final class RoutedIndexPartitions implements IndexPartitions, AutoCloseab
     }
 
     @Override
+    public void connect() {
+        var _ = routing();
+    }
+
+    @Override
     public Optional<Partition> at(Bytes key) {
         return routing().flatMap(core -> core.calls().at(key));
     }
