@@ -58,6 +58,7 @@ final class HtmlPage {
                 .append(" unknown outcome; shaded: faults. Latency is logarithmic.</p>\n")
                 .append(Timeline.of(run));
         run.latencies().forEach(line -> page.html.append("<p>" + line + ".</p>\n"));
+        page.html.append("<p>" + run.visibility() + ".</p>\n");
         page.faultKinds();
         page.faultList();
         page.counts();

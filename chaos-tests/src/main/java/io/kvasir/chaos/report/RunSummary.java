@@ -5,6 +5,7 @@ import io.kvasir.chaos.fault.FaultRecord;
 import io.kvasir.chaos.judge.Verdicts;
 import io.kvasir.chaos.workload.Recorder.Ending;
 import io.kvasir.chaos.workload.Recorder.Event;
+import io.kvasir.chaos.workload.VisibilityClient;
 import io.kvasir.testkit.Seed;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -50,6 +51,25 @@ public record RunSummary(
         return List.of(
                 latency("writes", Set.of("put", "conditional put", "delete", "conditional delete")),
                 latency("strong reads", Set.of("strong read")));
+    }
+
+    /// How often an eventual read missed a write that another router had just acknowledged.
+    public String visibility() {
+        long missed = count(VisibilityClient.MISSED);
+        long reads = missed + count(VisibilityClient.SEEN);
+        return reads == 0
+                ? "no eventual read followed a write through another router"
+                : String.format(
+                        Locale.ROOT,
+                        "%d of %d eventual reads (%.1f%%) missed a write that another router had"
+                                + " just acknowledged",
+                        missed,
+                        reads,
+                        100.0 * missed / reads);
+    }
+
+    private long count(String kind) {
+        return events.stream().filter(each -> each.kind().equals(kind)).count();
     }
 
     private String latency(String name, Set<String> kinds) {

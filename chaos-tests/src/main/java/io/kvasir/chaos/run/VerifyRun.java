@@ -311,6 +311,7 @@ public final class VerifyRun {
             Verdicts judgement = Checkers.judge(evidence);
             RunSummary summary = summary(end, judgement);
             summary.latencies().forEach(log);
+            log.accept(summary.visibility());
             log.accept(
                     "%d of %d faults began before every table had served again"
                             .formatted(

@@ -68,6 +68,7 @@ public final class Workload implements AutoCloseable {
     private final ThrottleClient throttled;
     private final CollectionClient collections;
     private final DocumentClient documents;
+    private final VisibilityClient visibility;
     private final DataSetClient dataSet;
     private final TtlClient expiring;
     private final IndexClient indexed;
@@ -127,6 +128,7 @@ public final class Workload implements AutoCloseable {
                         connect(TIMEOUT),
                         random("documents"),
                         recorder);
+        this.visibility = visibilityClient();
         this.dataSet = dataSetClient();
         this.expiring =
                 new TtlClient(expiringTable, connect(FINAL_TIMEOUT), random("expiry"), recorder);
@@ -139,6 +141,13 @@ public final class Workload implements AutoCloseable {
                         connections,
                         core,
                         recorder);
+    }
+
+    private VisibilityClient visibilityClient() {
+        return new VisibilityClient(
+                documents.table(),
+                endpoints.stream().map(each -> connect(List.of(each), TIMEOUT)).toList(),
+                recorder);
     }
 
     private DataSetClient dataSetClient() {
@@ -159,8 +168,12 @@ public final class Workload implements AutoCloseable {
     }
 
     private Switchable<KvasirClient> connect(Duration timeout) {
+        return connect(endpoints, timeout);
+    }
+
+    private Switchable<KvasirClient> connect(List<String> routers, Duration timeout) {
         return connections.client(
-                KvasirClient.builder().endpoints(endpoints).timeout(timeout).withoutTokens());
+                KvasirClient.builder().endpoints(routers).timeout(timeout).withoutTokens());
     }
 
     /// Creates the tables, the accounts and the data set. Called before the first fault.
@@ -346,6 +359,9 @@ public final class Workload implements AutoCloseable {
         threads.start("bank", seed.random("bank pauses"), bank);
         threads.start("throttles", seed.random("throttle pauses"), throttled);
         threads.start("documents", seed.random("document pauses"), documents);
+        if (endpoints.size() > 1) {
+            threads.start("visibility", seed.random("visibility pauses"), visibility);
+        }
         threads.start("data", seed.random("data pauses"), dataSet);
         threads.start("collections", seed.random("collection pauses"), collections);
         List<ClientStep> caching = cached.steps(seed::random);
@@ -569,6 +585,7 @@ public final class Workload implements AutoCloseable {
         bulk.ifPresent(BulkClient::close);
         collections.close();
         documents.close();
+        visibility.close();
         dataSet.close();
         expiring.close();
         indexed.close();
