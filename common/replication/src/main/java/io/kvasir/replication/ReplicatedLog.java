@@ -73,6 +73,17 @@ public interface ReplicatedLog {
         return LogPosition.NONE;
     }
 
+    /// The state machine's entries that the local log has after an index, in order, as far as they
+    /// are in memory. **They may be uncommitted**, and must not be served.
+    ///
+    /// @return empty if the log has more than `entriesMax` entries after the index
+    default List<Received> receivedAfter(long index, int entriesMax) {
+        return List.of();
+    }
+
+    /// An entry of the local log, which a later leader may still replace.
+    record Received(LogPosition position, Bytes entry) {}
+
     /// Reads the local log after an index, including uncommitted entries. Unlike the other methods,
     /// it blocks.
     default void readAfter(long index, BiConsumer<LogPosition, Bytes> reader) throws IOException {

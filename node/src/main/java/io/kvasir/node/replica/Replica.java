@@ -50,6 +50,9 @@ public final class Replica implements LedPartition {
 
     private static final long CONFIRM_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /// A follower with more unapplied entries is catching up, and no short wait would help a read.
+    private static final int UNAPPLIED_ENTRIES_MAX = 128;
+
     private static final String OUTVOTED = "a scrub found a sound majority elsewhere";
 
     private final ReplicaId self;
@@ -58,6 +61,7 @@ public final class Replica implements LedPartition {
     private final FaultHandler faults;
     private final LeaderReadIndex leaderReadIndex;
     private final Staleness staleness = new Staleness();
+    private final UnappliedKeys unapplied = new UnappliedKeys();
     private final AtomicReference<@Nullable CompletableFuture<Long>> confirming =
             new AtomicReference<>();
     private final LoadMeter load = new LoadMeter();
@@ -255,6 +259,18 @@ public final class Replica implements LedPartition {
     /// @return true once `least` is applied; false on timeout
     public CompletableFuture<Boolean> applies(long least, long nanosMax) {
         return machine.applied().reaches(least, nanosMax, timers());
+    }
+
+    /// The index of the last entry that this follower has received but not applied, and that writes
+    /// or locks an item in the ranges. The entry may never commit.
+    ///
+    /// @return 0 if there is none, and on a leader, which applies a write before it acknowledges it
+    public long lastUnappliedWithin(List<KeyRange> ranges) {
+        return unapplied.lastIndexWithin(
+                leadership.ready()
+                        ? List.of()
+                        : log.receivedAfter(machine.applied().get(), UNAPPLIED_ENTRIES_MAX),
+                ranges);
     }
 
     /// Waits until a change to the table with a later version is applied, or until its streams or

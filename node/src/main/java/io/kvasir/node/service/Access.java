@@ -173,7 +173,7 @@ final class Access {
                         .thenApply(replica -> admitted(replica, 0, caller))
                 : replica(request.getPartition(), ranges, caller)
                         .thenCompose(replica ->
-                                fresh(replica, request, caller)
+                                fresh(replica, request, ranges, caller)
                                         .thenApply(stalenessMs ->
                                                 admitted(replica, stalenessMs, caller)));
     }
@@ -199,7 +199,7 @@ final class Access {
 
     /// @return the maximum staleness in milliseconds, rounded up
     private CompletableFuture<Long> fresh(
-            Replica replica, ReadRequest request, IncomingCall caller) {
+            Replica replica, ReadRequest request, List<KeyRange> ranges, IncomingCall caller) {
         if (replica.quarantine().isPresent()) {
             throw notCaughtUp("the replica is damaged: " + replica.quarantine().get());
         }
@@ -221,6 +221,9 @@ final class Access {
                                         + ", the session needs "
                                         + least);
                     }
+                    return PendingWrites.await(replica, ranges, caller);
+                })
+                .thenCompose(_ -> {
                     long timeout = Math.min(caller.timeLeftNanos() / 2, CONFIRM_NANOS_MAX);
                     return staleness(replica, bound, nanos.getAsLong() + timeout);
                 })

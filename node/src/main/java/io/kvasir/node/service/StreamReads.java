@@ -75,6 +75,12 @@ final class StreamReads {
         long wait = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getWaitMs()));
         long until = caller.now() + Math.min(wait, caller.timeLeftNanos() * 9 / 10);
         return access.replica(request.getPartition(), ranges, caller)
+                // A long poll waits for the next change anyway.
+                .thenCompose(replica ->
+                        wait > 0
+                                ? CompletableFuture.completedFuture(replica)
+                                : PendingWrites.await(replica, ranges, caller)
+                                        .thenApply(_ -> replica))
                 .thenCompose(replica -> changes(request, ranges, replica, until, caller));
     }
 

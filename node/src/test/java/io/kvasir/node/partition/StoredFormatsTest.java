@@ -65,6 +65,8 @@ class StoredFormatsTest {
         assertThat(HexFormat.of().formatHex(entry.encode()))
                 .isEqualTo(
                         "010209080382808080d0340401081080000001aabbcc02010204081080000001aabbcc000001a50000000102085080000001aabbcc03081080000001aabbcc01ff");
+        assertThat(Entry.keys(Bytes.ofOwned(entry.encode())))
+                .containsExactly(item, item, LockRecord.key(KEY));
         assertThat(Entry.decode(Bytes.ofOwned(entry.encode()))).isEqualTo(entry);
     }
 
@@ -133,6 +135,8 @@ class StoredFormatsTest {
         assertThat(HexFormat.of().formatHex(entry.encode()))
                 .isEqualTo(
                         "0102090803090201081080000001aabbcc170330f80a010000000000000000000009000000030a0b0c051030800000010102030405060708aabbcc1ab38189e0020181808080040780000001aabbcc071a010a020d0e");
+        assertThat(Entry.keys(Bytes.ofOwned(entry.encode())))
+                .containsExactly(item, record.mutation().key());
         assertThat(Entry.decode(Bytes.ofOwned(entry.encode()))).isEqualTo(entry);
     }
 

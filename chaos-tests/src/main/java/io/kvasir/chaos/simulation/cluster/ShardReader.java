@@ -1,6 +1,7 @@
 package io.kvasir.chaos.simulation.cluster;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
@@ -175,13 +176,14 @@ public final class ShardReader {
                                 random.nextBoolean() ? 0 : 1 + random.nextInt(SMALL_PAGE_BYTES_MAX))
                         .build();
         StorageService service = nodes.service(node).orElse(null);
-        ReadChangesResponse response = service == null ? null : send(service, request);
+        ReadChangesResponse response = service == null ? null : send(node, service, request);
         // One TTL sweep gives the same version to more changes than a page may hold.
         while (service != null && response != null && endsInItsFirstVersion(response)) {
             List<Change> earlier = response.getChangesList();
             Change last = earlier.getLast();
             response =
                     send(
+                            node,
                             service,
                             request.toBuilder()
                                     .setFrom(last.getVersion())
@@ -204,11 +206,21 @@ public final class ShardReader {
                 && page.getChanges(0).getVersion() == page.getChangesList().getLast().getVersion();
     }
 
-    private static @Nullable ReadChangesResponse send(
-            StorageService service, ReadChangesRequest request) {
-        return SimulatedNodes.<ReadChangesRequest, ReadChangesResponse>invoke(
-                        service::readChanges, request)
-                .getNow(null);
+    /// The deadline leaves no time to wait for pending writes, so that lagging replicas respond
+    /// too.
+    private @Nullable ReadChangesResponse send(
+            String node, StorageService service, ReadChangesRequest request) {
+        SimulatedHost host = nodes.network.host(node).orElseThrow();
+        Context hurried =
+                Context.current().withDeadline(host.deadline(Duration.ofNanos(1)), host.timer());
+        Context before = hurried.attach();
+        try {
+            return SimulatedNodes.<ReadChangesRequest, ReadChangesResponse>invoke(
+                            service::readChanges, request)
+                    .getNow(null);
+        } finally {
+            hurried.detach(before);
+        }
     }
 
     private void take(Change change) {

@@ -13,6 +13,8 @@ public enum Probe {
     APPEND_ADMITTED,
     /// A follower received only entries that it already had.
     APPEND_REPEATED,
+    /// A follower is about to check a commit notice against its term and its log.
+    COMMIT_NOTICE_ARRIVED,
     /// A follower deletes entries that conflict with its leader's.
     LOG_TRUNCATED,
     /// A log ended in an incomplete entry when it was opened.

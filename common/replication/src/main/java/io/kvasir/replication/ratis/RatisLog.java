@@ -294,6 +294,11 @@ final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public List<Received> receivedAfter(long index, int entriesMax) {
+        return LogTail.cached(running(), index, entriesMax);
+    }
+
+    @Override
     public void readAfter(long index, BiConsumer<LogPosition, Bytes> reader) throws IOException {
         LogTail.read(running(), index, reader);
     }

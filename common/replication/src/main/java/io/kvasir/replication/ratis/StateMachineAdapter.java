@@ -238,6 +238,7 @@ final class StateMachineAdapter extends BaseStateMachine
         RaftServer.Division own = division;
         if (own != null) {
             commitIndex.raise(own);
+            followers.announceCommit();
         }
     }
 

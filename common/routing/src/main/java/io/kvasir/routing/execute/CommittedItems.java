@@ -21,8 +21,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// A registry of items that committed transactions have changed, but whose locks may not be
-/// resolved yet. A multi-partition transaction is acknowledged before its partitions apply it.
-/// Eventual reads ignore locks, so they wait here until the new values are in place.
+/// resolved yet. A multi-partition transaction is acknowledged before its partitions apply it. A
+/// node delays an eventual read only briefly for a lock, so this process's reads wait here until
+/// the new values are in place.
 public final class CommittedItems {
     /// @param attempt the id of the transaction attempt
     private record Change(Bytes key, ByteString attempt) implements Comparable<Change> {

@@ -32,8 +32,11 @@ public record Entry(
     /// A put of a change record, without the bytes that it shares with the preceding item.
     private static final int CHANGE = 5;
 
+    /// The varints between the format and the number of mutations.
+    private static final int HEADER_FIELDS = 5;
+
     /// Upper bound on the encoded size of an entry without its mutations.
-    static final int HEADER_BYTES_MAX = 1 + 6 * ByteWriter.VARINT_BYTES_MAX;
+    static final int HEADER_BYTES_MAX = 1 + (HEADER_FIELDS + 1) * ByteWriter.VARINT_BYTES_MAX;
 
     public Entry {
         mutations = List.copyOf(mutations);
@@ -96,11 +99,7 @@ public record Entry(
     /// @throws IllegalStateException if this version cannot decode the entry; continuing would let
     ///   replicas diverge
     public static Entry decode(Bytes bytes) {
-        ByteReader reader = new ByteReader(bytes);
-        int format = reader.octet();
-        if (format != FORMAT) {
-            throw new IllegalStateException("unknown log entry format " + format);
-        }
+        ByteReader reader = afterFormat(bytes);
         long term = reader.varint();
         long number = reader.varint();
         long after = reader.varint();
@@ -117,6 +116,44 @@ public record Entry(
         return new Entry(term, number, after, epoch, hybridTime, mutations);
     }
 
+    /// The store keys that an encoded entry puts or deletes, without its range deletions. Unlike
+    /// [#decode], this copies no value.
+    public static List<Bytes> keys(Bytes bytes) {
+        ByteReader reader = afterFormat(bytes);
+        for (int i = 0; i < HEADER_FIELDS; i++) {
+            var _ = reader.varint();
+        }
+        List<Bytes> keys = new ArrayList<>();
+        for (int left = reader.varint32(); left > 0; left--) {
+            int kind = reader.octet();
+            Bytes key = reader.bytes();
+            reader.skip(
+                    switch (kind) {
+                        case PUT, CHANGE, DELETE_RANGE -> reader.varint32();
+                        case DELETE -> 0;
+                        case DATED_DELETE -> Long.BYTES;
+                        default -> throw unknownMutation(kind);
+                    });
+            if (kind != DELETE_RANGE) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    private static ByteReader afterFormat(Bytes bytes) {
+        ByteReader reader = new ByteReader(bytes);
+        int format = reader.octet();
+        if (format != FORMAT) {
+            throw new IllegalStateException("unknown log entry format " + format);
+        }
+        return reader;
+    }
+
+    private static IllegalStateException unknownMutation(int kind) {
+        return new IllegalStateException("unknown mutation type " + kind);
+    }
+
     private static Mutation mutation(ByteReader reader, NewImageDeduplicator item) {
         int kind = reader.octet();
         return switch (kind) {
@@ -125,7 +162,7 @@ public record Entry(
             case DELETE -> new Mutation.Delete(reader.bytes());
             case DATED_DELETE -> new Mutation.Delete(reader.bytes(), reader.fixed64());
             case DELETE_RANGE -> new Mutation.DeleteRange(reader.bytes(), reader.bytes());
-            default -> throw new IllegalStateException("unknown mutation type " + kind);
+            default -> throw unknownMutation(kind);
         };
     }
 }

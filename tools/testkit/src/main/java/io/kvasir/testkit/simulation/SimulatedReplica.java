@@ -13,6 +13,7 @@ import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.StateMachine;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -186,6 +187,20 @@ final class SimulatedReplica implements ReplicatedLog {
             return ReplicaStatus.Role.LEARNER;
         }
         return leader.isEmpty() ? ReplicaStatus.Role.CANDIDATE : ReplicaStatus.Role.FOLLOWER;
+    }
+
+    @Override
+    public List<Received> receivedAfter(long index, int entriesMax) {
+        if (disk.lastIndex() - index > entriesMax) {
+            return List.of();
+        }
+        List<Received> entries = new ArrayList<>();
+        for (long next = Math.max(index, disk.base().index()) + 1; disk.reaches(next); next++) {
+            if (disk.entry(next) instanceof LogEntry.Command command) {
+                entries.add(new Received(new LogPosition(command.term(), next), command.payload()));
+            }
+        }
+        return entries;
     }
 
     @Override

@@ -27,8 +27,8 @@ public final class SharedThreads extends AbstractExecutorService {
         PrivateMember.REPLICA_THREADS.set(server, new SharedThreads(threads));
     }
 
-    /// Runs `call`, and executes inline any task that a replica submits meanwhile. Not for threads
-    /// that must not block.
+    /// Runs `call`, and executes inline any task that a replica submits meanwhile. Such a task may
+    /// wait for the lock of the replica's log.
     public static <T, X extends Throwable> T here(ScopedValue.CallableOp<T, X> call) throws X {
         return ScopedValue.where(HERE, true).call(call);
     }

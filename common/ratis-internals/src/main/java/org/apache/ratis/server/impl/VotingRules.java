@@ -68,7 +68,7 @@ public final class VotingRules {
         RaftPeerId candidate = candidate(request);
         synchronized (voter) {
             if (request.getPreVote() && isCandidateBehind(voter, request)) {
-                // Under load one follower is usually behind. Its timeout counts for the other, so
+                // Under load one follower is often behind. Its timeout counts for the other, so
                 // that failover takes the shorter of two random times.
                 ElectionTimer.hurry(voter);
             }

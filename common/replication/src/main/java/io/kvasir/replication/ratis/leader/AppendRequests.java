@@ -17,17 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A builder of one leadership's requests to one follower. Its AppendEntries equal Ratis's, except
 /// that those with entries for a caught-up member omit the members' commit indexes. Only Ratis's
-/// metrics read those, and they are most of a small request's overhead. Not thread-safe.
+/// metrics read those, and they are most of a small request's overhead. Only [#commitNotice] may be
+/// called concurrently.
 final class AppendRequests {
     private final RaftServer.Division replica;
     private final LeaderState leadership;
     private final FollowerInfo follower;
 
+    private record Header(RaftRpcRequestProto addresses, long term) {}
+
     /// The header of the last request that Ratis built. Set once the follower has caught up, which
     /// is permanent.
-    private @Nullable RaftRpcRequestProto addressed;
-
-    private long term;
+    private volatile @Nullable Header header;
 
     AppendRequests(RaftServer.Division replica, LeaderState leadership, FollowerInfo follower) {
         this.replica = replica;
@@ -41,19 +42,40 @@ final class AppendRequests {
     AppendEntriesRequestProto of(
             List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
         long committed = replica.getRaftLog().getLastCommittedIndex();
-        if (addressed == null
-                || previous == null
-                || entries.isEmpty()
-                || replica.getInfo().getCurrentTerm() != term) {
+        Header current = currentHeader();
+        if (current == null || previous == null || entries.isEmpty()) {
             return byRatis(entries, previous, callId);
         }
-        return AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(addressed.toBuilder().setCallId(callId))
-                .setLeaderTerm(term)
-                .setPreviousLog(previous.toProto())
+        return request(current, previous, callId)
                 .addAllEntries(entries)
                 .setLeaderCommit(Math.min(committed, previous.getIndex() + entries.size()))
                 .build();
+    }
+
+    /// A request without entries that commits the follower's log up to an entry, if it has that.
+    ///
+    /// @param committed a committed entry, read from the log before this call
+    /// @return null if the follower has not caught up, or the replica is in a later term
+    @Nullable AppendEntriesRequestProto commitNotice(TermIndex committed) {
+        Header current = currentHeader();
+        return current == null
+                ? null
+                : request(current, committed, FollowerTap.HEARTBEAT_CALL)
+                        .setLeaderCommit(committed.getIndex())
+                        .build();
+    }
+
+    private @Nullable Header currentHeader() {
+        Header last = header;
+        return last != null && last.term() == replica.getInfo().getCurrentTerm() ? last : null;
+    }
+
+    private static AppendEntriesRequestProto.Builder request(
+            Header header, TermIndex previous, long callId) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header.addresses().toBuilder().setCallId(callId))
+                .setLeaderTerm(header.term())
+                .setPreviousLog(previous.toProto());
     }
 
     /// A snapshot notification in this leadership's term. Ratis's own carries the replica's current
@@ -79,8 +101,10 @@ final class AppendRequests {
             List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
         AppendEntriesRequestProto request =
                 leadership.newAppendEntriesRequestProto(follower, entries, previous, callId);
-        addressed = request.getInitializing() ? null : request.getServerRequest();
-        term = request.getLeaderTerm();
+        header =
+                request.getInitializing()
+                        ? null
+                        : new Header(request.getServerRequest(), request.getLeaderTerm());
         if (previous != null) {
             return request;
         }

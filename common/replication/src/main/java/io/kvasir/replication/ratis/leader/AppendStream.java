@@ -114,16 +114,12 @@ final class AppendStream
         }
     }
 
-    /// The expected time until the follower acknowledges a new entry; `Long.MAX_VALUE` if it is not
-    /// accepting entries. It grows while a response is overdue.
-    long delayNanos(long nowNanos) {
-        if (!keepsUp) {
-            return Long.MAX_VALUE;
-        }
+    /// Whether the follower accepts entries, and no acknowledgement is long overdue.
+    boolean isPrompt(long nowNanos) {
         synchronized (pending) {
             Sent oldest = pending.peekFirst();
-            long waited = oldest == null ? 0 : nowNanos - oldest.atNanos();
-            return Math.max(connection.pacer().roundTripNanos(), waited / 2);
+            return keepsUp
+                    && (oldest == null || nowNanos - oldest.atNanos() < 2 * CatchUp.SILENT_NANOS);
         }
     }
 
@@ -237,7 +233,6 @@ final class AppendStream
                 Sent sent = pending.removeFirst();
                 inFlightBytes -= sent.bytes();
                 firstIndex = sent.firstIndex();
-                connection.pacer().acknowledged(System.nanoTime() - sent.atNanos());
             }
             return firstIndex;
         }
@@ -249,6 +244,7 @@ final class AppendStream
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
             keepsUp = true;
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+            appender.notices().sendIfDue();
         }
     }
 

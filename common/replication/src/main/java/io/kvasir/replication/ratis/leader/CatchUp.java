@@ -63,7 +63,7 @@ final class CatchUp {
         long now = System.nanoTime();
         FollowerInfo follower = appender.getFollower();
         RaftLog log = appender.getRaftLog();
-        long committed = appender.commitIndex();
+        long committed = appender.getRaftLog().getLastCommittedIndex();
         if (appender.isJoining()) {
             // A new member may already have the whole log from an earlier attempt to add it. An
             // idle group sends no entry that would confirm this, so take the match index from the

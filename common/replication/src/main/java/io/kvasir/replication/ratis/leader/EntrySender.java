@@ -161,6 +161,7 @@ final class EntrySender {
             follower.increaseNextIndex(entries.getLast().getIndex() + 1);
         }
         follower.updateLastRpcSendTime(entries.isEmpty());
+        appender.notices().carriedBy(request);
         open.send(request, call, next);
         return true;
     }

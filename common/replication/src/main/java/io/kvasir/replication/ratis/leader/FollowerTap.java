@@ -181,6 +181,18 @@ public final class FollowerTap implements LeaderState {
         return leadership.newAppendEntriesRequestProto(follower, List.of(), last, HEARTBEAT_CALL);
     }
 
+    /// @see AppendRequests#commitNotice
+    @Nullable AppendEntriesRequestProto newCommitNotice(TermIndex committed) {
+        AppendEntriesRequestProto notice = requests.commitNotice(committed);
+        return notice == null ? null : withHold(notice);
+    }
+
+    /// A request without the hold would end it on the follower.
+    private AppendEntriesRequestProto withHold(AppendEntriesRequestProto request) {
+        long now = System.nanoTime();
+        return ExtensionFields.withHold(request, taps.holds().oldest(now), now);
+    }
+
     void heartbeatTaken(AppendEntriesReplyProto reply) {
         report = ExtensionFields.report(reply);
         heartbeatPending = false;
@@ -204,9 +216,7 @@ public final class FollowerTap implements LeaderState {
                 }
             }
         }
-        long now = System.nanoTime();
-        return ExtensionFields.withHold(
-                requests.of(entries, previous, callId), taps.holds().oldest(now), now);
+        return withHold(requests.of(entries, previous, callId));
     }
 
     @Override

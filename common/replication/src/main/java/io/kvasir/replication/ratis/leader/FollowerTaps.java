@@ -127,23 +127,14 @@ public final class FollowerTaps {
         }
     }
 
-    /// Whether the followers that are faster than this one, and not behind it, form a majority with
-    /// the leader. This ignores joint configurations, because an error only delays a commit.
-    boolean commitWithout(StreamLogAppender appender, long nowNanos) {
-        long delay = appender.delayNanos(nowNanos);
-        long next = appender.getFollower().getNextIndex();
-        Map<RaftPeerId, FollowerTap> all = live;
-        int faster = 0;
-        for (FollowerTap tap : all.values()) {
-            StreamLogAppender other = tap.appender();
-            if (other != null
-                    && other != appender
-                    && other.getFollower().getNextIndex() >= next
-                    && other.delayNanos(nowNanos) < delay) {
-                faster++;
+    /// Reports the commit index to the followers that have yet to learn it. Never blocks.
+    public void announceCommit() {
+        for (FollowerTap tap : live.values()) {
+            StreamLogAppender appender = tap.appender();
+            if (appender != null) {
+                appender.notices().sendIfDue();
             }
         }
-        return delay != Long.MAX_VALUE && faster > 0 && 2 * faster >= all.size();
     }
 
     /// Whether the voters that have disk space and keep up form a quorum with the leader.

@@ -4,9 +4,7 @@ import io.kvasir.replication.progress.Hold;
 import io.kvasir.replication.progress.Progress;
 import io.kvasir.replication.progress.Progress.Observation;
 import io.kvasir.replication.progress.Progress.State;
-import io.kvasir.replication.ratis.transport.AppendPacer;
 import io.kvasir.replication.ratis.transport.LogConnections;
-import io.kvasir.replication.ratis.transport.NonBlockingAppends;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Queue;
@@ -24,7 +22,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.Staging;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - The thread that appends an entry also sends it, if the follower is caught up ([#isSteady]) and
 ///   sending needs no wait. Otherwise it wakes the appender's thread.
-/// - The [AppendPacer] takes the entries that commit without this follower, and has them sent
-///   later, in a batch.
+/// - The thread that commits an entry, or receives a later acknowledgement of it, sends the
+///   [CommitNotices].
 /// - Network threads handle the responses, and [#defer] whatever may block.
 /// - The appender's own thread does the work that may block. It sends due heartbeats and snapshot
 ///   notifications, reads entries that are no longer cached, and recovers from errors.
@@ -47,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This class decides which thread acts, and when. [EntrySender] sends the requests, and [CatchUp]
 /// supplies [Progress] with its observations.
-public final class StreamLogAppender extends VirtualThreadAppender implements AppendPacer.Sender {
+public final class StreamLogAppender extends VirtualThreadAppender {
     private final StickySignal signal = new StickySignal(this);
 
     /// Work that network threads defer to the appender's thread.
@@ -58,6 +55,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     private final RetryPolicy pauses;
     private final CatchUp catchUp;
     private final EntrySender sender;
+    private final CommitNotices notices;
 
     public StreamLogAppender(
             RaftServer.Division division,
@@ -76,6 +74,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
                 RaftServerConfigKeys.Rpc.requestTimeout(properties).toLong(TimeUnit.NANOSECONDS);
         this.catchUp = new CatchUp(this, tap, taps, responseTimeoutNanos);
         this.sender = new EntrySender(this, tap, taps, catchUp, responseTimeoutNanos);
+        this.notices = new CommitNotices(this, tap);
         if (isJoining()) {
             // Ratis assumes that a new member's log is empty, but an earlier attempt to add it may
             // have filled it.
@@ -89,6 +88,10 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
 
     EntrySender sender() {
         return sender;
+    }
+
+    CommitNotices notices() {
+        return notices;
     }
 
     boolean isJoining() {
@@ -105,10 +108,12 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
 
     /// Whether this follower has space for new entries, and acknowledges them promptly.
     boolean carriesQuorum(long nowNanos) {
+        AppendStream open = sender.stream();
         return isSteady()
                 && !tap.isFull()
                 && nowNanos - tap.contactNanos() < CatchUp.SILENT_NANOS
-                && delayNanos(nowNanos) < CatchUp.SILENT_NANOS;
+                && open != null
+                && open.isPrompt(nowNanos);
     }
 
     public LogConnections connections() {
@@ -137,53 +142,9 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
     /// Called after each append, each commit and each heartbeat trigger.
     @Override
     public void notifyLogAppender() {
-        if (!canWait() && !sender.trySendInline()) {
-            signal.signal();
-        }
-    }
-
-    @Override
-    public void sendNow() {
         if (!hasNothingToSend() && !sender.trySendInline()) {
             signal.signal();
         }
-    }
-
-    @Override
-    public long commitIndex() {
-        return getRaftLog().getLastCommittedIndex();
-    }
-
-    /// The expected time until this follower adds to the quorum for a new entry; `Long.MAX_VALUE`
-    /// if it cannot.
-    long delayNanos(long nowNanos) {
-        AppendStream open = sender.stream();
-        return open == null || isJoining() ? Long.MAX_VALUE : open.delayNanos(nowNanos);
-    }
-
-    private boolean canWait() {
-        try {
-            return hasNothingToSend() || holdBack();
-        } catch (IllegalStateException closing) {
-            return false;
-        }
-    }
-
-    /// Leaves the unsent entries to the pacer if they commit without this follower, and are few
-    /// enough to stay cached and to fit one request.
-    private boolean holdBack() {
-        AppendStream open = sender.stream();
-        if (open == null
-                || getHeartbeatWaitTimeMs() <= 0
-                || !taps.commitWithout(this, System.nanoTime())) {
-            return false;
-        }
-        long first = getFollower().getNextIndex();
-        long last = getRaftLog().getNextIndex() - 1;
-        long bytesMax = Math.min(EntrySender.REQUEST_BYTES, taps.memory().windowBytes());
-        return last - first < NonBlockingAppends.ENTRIES_MAX / 2
-                && !CachedEntries.exceed(getRaftLog(), first, last, bytesMax)
-                && open.connection().pacer().hold(this, last);
     }
 
     private boolean hasNothingToSend() {
@@ -251,7 +212,7 @@ public final class StreamLogAppender extends VirtualThreadAppender implements Ap
 
     /// Wakes the appender's thread if there is something to send or to decide.
     void wakeIfPending() {
-        if (!isSteady() || !canWait()) {
+        if (!isSteady() || !hasNothingToSend()) {
             signal.signal();
         }
     }

@@ -2,8 +2,10 @@ package io.kvasir.replication.ratis.storage;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.replication.LogPosition;
+import io.kvasir.replication.ReplicatedLog.Received;
 import io.kvasir.replication.ratis.convert.EntryBytes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -13,8 +15,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.jspecify.annotations.Nullable;
 
-/// Access to the unapplied end of a log, for a replica whose group will never commit again. A null
-/// replica has stopped.
+/// Access to the unapplied end of a log. A null replica has stopped.
 public final class LogTail {
     private static final int READ_BYTES_MAX = 1 << 20;
 
@@ -27,7 +28,37 @@ public final class LogTail {
                 : new LogPosition(last.getTerm(), last.getIndex());
     }
 
-    /// Passes the state machine's entries after an index to `reader`, in order.
+    /// Takes no lock of the log, and reads no file.
+    ///
+    /// @see io.kvasir.replication.ReplicatedLog#receivedAfter
+    public static List<Received> cached(
+            RaftServer.@Nullable Division replica, long after, int entriesMax) {
+        if (replica == null) {
+            return List.of();
+        }
+        RaftLog log = replica.getRaftLog();
+        long last = CachedEntries.lastIndex(log);
+        if (last <= after || last - after > entriesMax) {
+            return List.of();
+        }
+        List<Received> entries = new ArrayList<>();
+        for (long index = after + 1; index <= last; index++) {
+            LogEntryProto entry = CachedEntries.at(log, index);
+            if (entry != null && entry.hasStateMachineLogEntry()) {
+                entries.add(received(entry));
+            }
+        }
+        return entries;
+    }
+
+    private static Received received(LogEntryProto entry) {
+        return new Received(
+                new LogPosition(entry.getTerm(), entry.getIndex()),
+                Bytes.ofOwned(EntryBytes.of(entry.getStateMachineLogEntry().getLogData())));
+    }
+
+    /// Passes the state machine's entries after an index to `reader`, in order. For a replica whose
+    /// group will never commit again.
     public static void read(
             RaftServer.@Nullable Division replica,
             long after,
@@ -49,10 +80,8 @@ public final class LogTail {
             }
             for (LogEntryProto entry : entries) {
                 if (entry.hasStateMachineLogEntry()) {
-                    byte[] bytes = EntryBytes.of(entry.getStateMachineLogEntry().getLogData());
-                    reader.accept(
-                            new LogPosition(entry.getTerm(), entry.getIndex()),
-                            Bytes.ofOwned(bytes));
+                    Received each = received(entry);
+                    reader.accept(each.position(), each.entry());
                 }
             }
             next += entries.size();

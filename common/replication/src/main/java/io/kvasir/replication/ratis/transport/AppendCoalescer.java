@@ -56,6 +56,10 @@ public final class AppendCoalescer {
     private final Map<Long, Callback> pending = new HashMap<>();
     private List<Numbered<AppendEntriesRequestProto>> unsent = new ArrayList<>();
     private int unsentBytes;
+
+    /// The unsent requests that are not commit notices.
+    private int unsentAppends;
+
     private long nextNumber;
     private @Nullable Call call;
     private long backoffUntilNanos = System.nanoTime();
@@ -72,6 +76,16 @@ public final class AppendCoalescer {
     ///
     /// @return false if the request cannot be coalesced; the callback is then not called
     public boolean offer(AppendEntriesRequestProto request, Callback callback) {
+        return enqueue(request, callback);
+    }
+
+    /// Like [#offer], for a commit notice. That gets no response, except from a server of 0.6.0,
+    /// whose response is ignored.
+    public boolean offerNotice(AppendEntriesRequestProto notice) {
+        return enqueue(notice, null);
+    }
+
+    private boolean enqueue(AppendEntriesRequestProto request, @Nullable Callback callback) {
         int bytes = request.getSerializedSize();
         if (bytes > REQUEST_BYTES_MAX) {
             return false;
@@ -80,7 +94,10 @@ public final class AppendCoalescer {
             if (!hasCapacity()) {
                 return false;
             }
-            pending.put(nextNumber, callback);
+            if (callback != null) {
+                pending.put(nextNumber, callback);
+                unsentAppends++;
+            }
             unsent.add(new Numbered<>(nextNumber++, request));
             unsentBytes += bytes;
         }
@@ -118,7 +135,10 @@ public final class AppendCoalescer {
             List<Numbered<AppendEntriesRequestProto>> message = unsent;
             unsent = new ArrayList<>();
             unsentBytes = 0;
-            metrics.appendsSent(message.size());
+            if (unsentAppends > 0) {
+                metrics.appendsSent(unsentAppends);
+                unsentAppends = 0;
+            }
             open.send(message);
         }
     }
@@ -138,6 +158,7 @@ public final class AppendCoalescer {
             lost = List.copyOf(pending.values());
             pending.clear();
             unsent.clear();
+            unsentAppends = 0;
             unsentBytes = 0;
         }
         LOG.debug("the coalesced append stream to {} ended: {}", channel.authority(), reason);

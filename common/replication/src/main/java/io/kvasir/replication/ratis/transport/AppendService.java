@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis.transport;
 
 import io.kvasir.model.batch.BatchScope;
+import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,6 +10,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.SharedThreads;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
@@ -22,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /// message on the network thread, and acknowledges in one message those that became durable
 /// together. It never blocks: it declines a request that a group cannot accept immediately, and the
 /// leader resends that over the group's own stream.
+///
+/// A request without entries is a commit notice (decision 46). It gets no response, and is dropped
+/// if the group cannot accept it immediately.
 public final class AppendService {
     public static final String NAME = "kvasir.replication.Appends";
 
@@ -93,14 +98,27 @@ public final class AppendService {
 
         private void take(Numbered<AppendEntriesRequestProto> numbered) {
             AppendEntriesRequestProto request = numbered.message();
-            boolean taken =
-                    isNonBlocking.test(request)
-                            && gate.tryRunExclusively(
-                                    ProtoUtils.toRaftGroupId(
-                                            request.getServerRequest().getRaftGroupId()),
-                                    () -> append(numbered.number(), request));
-            if (!taken) {
+            if (request.getEntriesCount() == 0) {
+                var _ = tryRun(request, () -> commit(request));
+            } else if (!tryRun(request, () -> append(numbered.number(), request))) {
                 respond(numbered.number(), DECLINED);
+            }
+        }
+
+        private boolean tryRun(AppendEntriesRequestProto request, Runnable handler) {
+            return isNonBlocking.test(request)
+                    && gate.tryRunExclusively(
+                            ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
+                            handler);
+        }
+
+        /// Stays on this thread: raising the commit index takes only locks that an append takes.
+        private void commit(AppendEntriesRequestProto notice) {
+            Probe.COMMIT_NOTICE_ARRIVED.reached();
+            try {
+                var _ = SharedThreads.here(() -> server.get().appendEntriesAsync(notice));
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("a commit notice was not taken", e);
             }
         }
 

@@ -19,7 +19,6 @@ public final class LogConnections implements AutoCloseable {
         private final String address;
         private final ManagedChannel channel;
         private final AppendCoalescer appends;
-        private final AppendPacer pacer;
         private final Liveness liveness;
         private int users;
         private long unusedSinceNanos;
@@ -30,20 +29,10 @@ public final class LogConnections implements AutoCloseable {
             this.channel = channels.open(address, thread);
             this.appends = new AppendCoalescer(channel, thread, metrics);
             this.liveness = new Liveness(channel);
-            this.pacer =
-                    new AppendPacer(
-                            (nanos, task) -> {
-                                var _ = thread.schedule(task, nanos, TimeUnit.NANOSECONDS);
-                            },
-                            System::nanoTime);
         }
 
         public Liveness liveness() {
             return liveness;
-        }
-
-        public AppendPacer pacer() {
-            return pacer;
         }
 
         public AppendCoalescer appends() {

@@ -25,10 +25,11 @@ import java.util.function.Supplier;
 /// A record of what this process has written in the last two seconds, which decides whether an
 /// eventual read goes to the leader.
 ///
-/// A follower learns of a commit only with the leader's next message. A client that writes an item
-/// and at once reads it from a follower would therefore often miss its write. Sending all reads of
-/// a written partition to the leader would prevent that, but a few writes per second would then
-/// leave the followers idle. So only the reads that a recent write can affect go to the leader.
+/// A follower applies a write later than its leader. A client that writes an item and at once reads
+/// it from a follower would therefore wait for that, and miss its write if the follower is slow.
+/// Sending all reads of a written partition to the leader would prevent that, but a few writes per
+/// second would then leave the followers idle. So only the reads that a recent write can affect go
+/// to the leader.
 ///
 /// A write sets three *marks*: one for its item collection, one for its table in its partition, and
 /// one for the whole partition. A read checks the marks of the partition that it reads:

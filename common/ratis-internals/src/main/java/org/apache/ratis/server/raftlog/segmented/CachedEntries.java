@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegment.LogRecord;
 import org.apache.ratis.util.SizeInBytes;
@@ -44,6 +45,15 @@ public final class CachedEntries {
     /// The last index, read without the log's lock, whose holder may be waiting for the disk.
     public static long lastIndex(RaftLog log) {
         return SharedLog.segments(log).getRaftLogCache().getEndIndex();
+    }
+
+    /// The term and index of an entry, cached or not, also read without the log's lock.
+    ///
+    /// @return null if the entry is not in the log
+    public static @Nullable TermIndex position(RaftLog log, long index) {
+        LogSegment segment = SharedLog.segments(log).getRaftLogCache().getSegment(index);
+        LogRecord record = segment == null ? null : segment.getLogRecord(index);
+        return record == null ? null : record.getTermIndex();
     }
 
     /// Whether the entries from `first` to `last`, cached or not, are larger than `bytes` together.

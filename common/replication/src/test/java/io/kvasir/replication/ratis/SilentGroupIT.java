@@ -1,50 +1,62 @@
 package io.kvasir.replication.ratis;
 
-import static io.kvasir.replication.ratis.TestCluster.bytes;
-import static io.kvasir.replication.ratis.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.kvasir.replication.AppendResult;
+import io.kvasir.model.Bytes;
+import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ratis.TestCluster.Node;
 import io.kvasir.replication.ratis.convert.RatisNames;
+import io.kvasir.replication.ratis.transport.AppendCoalescer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.RoleChanges;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class DeferredAppendsIT {
-    private static final int ENTRIES = 50;
-
+/// Tests of groups whose timeouts never expire, so that no heartbeat or election helps them.
+final class SilentGroupIT {
     /// Long enough that no timeout expires during a test, unless it is shortened.
     private static final Duration NEVER = Duration.ofDays(10);
 
     @TempDir Path root;
 
-    /// Without heartbeats, nothing but the pacer can send what was held back.
     @Test
-    void batchesForOneFollowerAndCommitsWhenEitherStalls() throws Exception {
+    void followersLearnOfEachCommitWithoutALaterRequest() throws Exception {
         try (TestCluster cluster =
                 TestCluster.of(
                         3,
                         root,
                         config -> config.withElectionTimeouts(NEVER.dividedBy(2), NEVER))) {
             Node leader = elect(cluster);
-            for (Node follower : cluster.except(leader)) {
-                awaitBatching(cluster, leader);
-                StalledDisk disk = new StalledDisk(follower.server.writer);
-                try {
-                    writeInSequence(leader);
-                } finally {
-                    disk.goOn();
-                }
+            for (String text : List.of("a", "b", "-".repeat(AppendCoalescer.REQUEST_BYTES_MAX))) {
+                cluster.write(text);
+                cluster.awaitConverged();
             }
-            awaitBatching(cluster, leader);
+            for (Node slow : cluster.except(leader)) {
+                receivesBeforeItsSyncAndAppliesAfterIt(cluster, slow);
+            }
         }
+    }
+
+    private static void receivesBeforeItsSyncAndAppliesAfterIt(TestCluster cluster, Node slow)
+            throws Exception {
+        long applied = slow.log.status().appliedIndex();
+        StalledDisk disk = new StalledDisk(slow.server.writer);
+        try {
+            cluster.write("slow");
+            await().atMost(TestCluster.LONG)
+                    .untilAsserted(() ->
+                            assertThat(slow.log.receivedAfter(applied, 1))
+                                    .extracting(ReplicatedLog.Received::entry)
+                                    .containsExactly(Bytes.utf8("slow")));
+        } finally {
+            disk.goOn();
+        }
+        cluster.awaitConverged();
     }
 
     @Test
@@ -86,30 +98,5 @@ final class DeferredAppendsIT {
                     }
                     return winner.leads();
                 });
-    }
-
-    private static void awaitBatching(TestCluster cluster, Node leader) {
-        AtomicInteger requests = new AtomicInteger();
-        cluster.lose(_ -> requests.incrementAndGet() < 0);
-        await().atMost(TestCluster.LONG)
-                .until(() -> {
-                    requests.set(0);
-                    writeInSequence(leader);
-                    await().atMost(TestCluster.LONG)
-                            .until(() ->
-                                    cluster.except(leader).stream()
-                                            .allMatch(node ->
-                                                    node.log
-                                                            .lastPosition()
-                                                            .equals(leader.log.lastPosition())));
-                    return requests.get() < 1.7 * ENTRIES;
-                });
-    }
-
-    private static void writeInSequence(Node leader) {
-        for (int i = 0; i < ENTRIES; i++) {
-            assertThat(result(leader.log.append(bytes("entry"))))
-                    .isInstanceOf(AppendResult.Committed.class);
-        }
     }
 }
