@@ -31,6 +31,11 @@ final class RequestTimes {
         replication = nowNanos - begunNanos;
     }
 
+    /// A read's time, without its wait for the log.
+    long localNanos(long nowNanos) {
+        return nowNanos - begunNanos - replication;
+    }
+
     void read(long queueNanos, long diskNanos) {
         diskQueue += queueNanos;
         disk += diskNanos;

@@ -55,7 +55,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -258,8 +257,13 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         if (!meters.isOfJobs(RequestKeyspaces.of(request))) {
             boolean isLocal =
                     request.hasRead() && request.getRead().getConsistency() != Consistency.STRONG;
-            LongConsumer observer = isLocal ? pacer::observe : pacer::observeWithQuorum;
-            reply.onSend(() -> observer.accept(caller.now() - caller.times().begunNanos));
+            // An eventual read's wait for pending writes depends on distance, and not on load.
+            reply.onSend(
+                    isLocal
+                            ? () -> pacer.observe(caller.times().localNanos(caller.now()))
+                            : () ->
+                                    pacer.observeWithQuorum(
+                                            caller.now() - caller.times().begunNanos));
         }
         switch (request.getRequestCase()) {
             case READ ->
