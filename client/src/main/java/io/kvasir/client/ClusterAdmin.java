@@ -85,7 +85,17 @@ public final class ClusterAdmin {
     /// Gives a table the resource policy from its backup. Unlike an update, this accepts a Deny
     /// that cannot apply, which the cluster's health then reports.
     public void restoreResourcePolicy(String table, ResourcePolicy policy) {
+        restorePolicy(UpdateTableRequest.newBuilder().setTable(table), policy);
+    }
+
+    /// Does the same for the table's stream with this number.
+    public void restoreResourcePolicy(String table, int stream, ResourcePolicy policy) {
         var request = UpdateTableRequest.newBuilder().setTable(table);
+        request.getResourcePolicyChangeBuilder().setStream(stream);
+        restorePolicy(request, policy);
+    }
+
+    private void restorePolicy(UpdateTableRequest.Builder request, ResourcePolicy policy) {
         request.getResourcePolicyChangeBuilder()
                 .setRestores(true)
                 .getPolicyBuilder()

@@ -9,8 +9,11 @@ import io.kvasir.client.KvasirException;
 import io.kvasir.client.TableDescription;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.table.ChangeStream;
+import io.kvasir.model.table.ResourcePolicy;
 import io.kvasir.model.table.StreamChange;
 import io.kvasir.model.table.StreamSettings;
+import io.kvasir.model.table.StreamTagChange;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
@@ -25,6 +28,7 @@ import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Restore;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.router.access.Resource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -251,12 +255,7 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
         if (old.settings().deletionProtection() && !now.settings().deletionProtection()) {
             client.updateTable(name, TableChange.builder().deletionProtection(true).build());
         }
-        if (now.streams().isEmpty()) {
-            old.stream()
-                    .map(stream -> new StreamSettings(stream.view(), stream.retentionHours()))
-                    .ifPresent(
-                            stream -> client.updateStream(name, new StreamChange.Enable(stream)));
-        }
+        old.stream().ifPresent(stream -> restoreStream(stream, now));
         if (now.settings().timeToLiveAttribute().isEmpty()) {
             old.settings()
                     .timeToLiveAttribute()
@@ -276,6 +275,31 @@ record RebuiltTables(Screen screen, KvasirClient client, BackupSetup setup, MapU
                     "table "
                             + name
                             + " had replicas in other regions; link the regions, and add them again");
+        }
+    }
+
+    /// The new stream has another ARN, which replaces the old one in its policy.
+    private void restoreStream(ChangeStream old, TableDescription now) {
+        String name = now.name();
+        var enable = new StreamChange.Enable(new StreamSettings(old.view(), old.retentionHours()));
+        ChangeStream stream =
+                (now.streams().isEmpty() ? client.updateStream(name, enable) : now)
+                        .streams()
+                        .getLast();
+        if (stream.tags().isEmpty() && !old.tags().isEmpty()) {
+            client.updateTable(
+                    name,
+                    TableChange.builder()
+                            .streamTags(new StreamTagChange(stream.number(), old.tags(), List.of()))
+                            .build());
+        }
+        if (stream.resourcePolicy().isEmpty() && old.resourcePolicy().isPresent()) {
+            ResourcePolicy policy = old.resourcePolicy().get();
+            String document =
+                    policy.document().replace(Resource.label(old), Resource.label(stream));
+            client.admin()
+                    .restoreResourcePolicy(
+                            name, stream.number(), new ResourcePolicy(document, policy.revision()));
         }
     }
 }

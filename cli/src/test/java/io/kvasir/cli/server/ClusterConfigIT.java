@@ -29,12 +29,18 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
 import io.kvasir.model.table.Capacity;
+import io.kvasir.model.table.ChangeStream;
+import io.kvasir.model.table.ResourcePolicy;
+import io.kvasir.model.table.StreamChange;
+import io.kvasir.model.table.StreamSettings;
+import io.kvasir.model.table.StreamView;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.PutUsersRequest;
+import io.kvasir.router.access.Resource;
 import io.kvasir.router.app.Router;
 import io.kvasir.runtime.config.ClusterSetting;
 import io.kvasir.runtime.file.DirectoryContent;
@@ -468,6 +474,9 @@ class ClusterConfigIT {
         try (KvasirClient client = client("a", OWNER)) {
             client.createTable("Orders", KeySchema.of("id", KeyType.S));
             client.put(PutItem.into("Orders", Item.of("id", AttributeValue.of("1"))));
+            var enable = new StreamChange.Enable(new StreamSettings(StreamView.KEYS_ONLY, 24));
+            ChangeStream stream = client.updateStream("Orders", enable).streams().getLast();
+            client.admin().restoreResourcePolicy("Orders", stream.number(), denyOf(stream));
             run("backup setup @/archive --no-schedule --recovery-file @/recovery");
             backUp(client);
         }
@@ -479,6 +488,11 @@ class ClusterConfigIT {
         run("backup rebuild @/recovery --copy --table Orders");
 
         assertThat(run("item get Orders id=1")).contains("1");
+        try (KvasirClient client = client("a", OWNER)) {
+            ChangeStream stream = client.describeTable("Orders").streams().getLast();
+            assertThat(stream.resourcePolicy().map(ResourcePolicy::document))
+                    .contains(denyOf(stream).document());
+        }
         assertThat(archivedExceptPins()).isEqualTo(before);
         String key =
                 RecoveryFile.read(directory.resolve("recovery"))
@@ -490,6 +504,16 @@ class ClusterConfigIT {
                 .doesNotContain(key);
         run("backup forget");
         run("backup setup @/own --recovery-file @/own-recovery");
+    }
+
+    private static ResourcePolicy denyOf(ChangeStream stream) {
+        String policy =
+                """
+                {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "dynamodb:GetRecords",
+                 "Resource": "arn:aws:dynamodb:*:*:table/Orders/stream/%s"}}
+                """
+                        .formatted(Resource.label(stream));
+        return new ResourcePolicy(policy, "1");
     }
 
     private List<ObjectStore.Entry> archivedExceptPins() throws IOException {
