@@ -21,7 +21,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -74,20 +73,6 @@ public final class CanCommand implements Callable<Integer> {
             description = "The policy of the table or stream. Default: none.")
     private @Nullable Path resourcePolicy;
 
-    @Option(
-            names = "--region",
-            paramLabel = "REGION",
-            description =
-                    "The routers' dynamodb-region. Default: the cluster's; us-east-1 with --file.")
-    private @Nullable String region;
-
-    @Option(
-            names = "--account",
-            paramLabel = "ID",
-            description =
-                    "The routers' dynamodb-account. Default: the cluster's; 123456789012 with --file.")
-    private @Nullable String accountId;
-
     private final Screen screen;
 
     public CanCommand(Screen screen) {
@@ -105,10 +90,7 @@ public final class CanCommand implements Callable<Integer> {
                                 StrictJson.within(
                                         path.toString(),
                                         () -> Policy.parseResource(UsersFile.read(path))));
-        Account account =
-                new Account(
-                        Objects.requireNonNullElse(region, read.account().region()),
-                        Objects.requireNonNullElse(accountId, read.account().id()));
+        Account account = read.account();
         if (action().equals(Actions.ASSUME_ROLE)) {
             return canAssume(users, user, account) ? 0 : 1;
         }

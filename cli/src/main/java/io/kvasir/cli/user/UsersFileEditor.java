@@ -1,6 +1,7 @@
 package io.kvasir.cli.user;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.IneffectiveDeny;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.access.user.Users;
@@ -32,7 +33,9 @@ record UsersFileEditor(Path file) {
     /// Replaces the file if the result is valid. The new content is written to a lock file, which
     /// is then renamed. Only one command can create that file, so a concurrent edit cannot
     /// overwrite this one and bring back a removed key.
-    void edit(Consumer<ObjectNode> change) throws IOException {
+    ///
+    /// @param accounts the routers' regions and account, in which a new Deny must be able to apply
+    void edit(List<Account> accounts, Consumer<ObjectNode> change) throws IOException {
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         Path lock = Path.of(target + ".lock");
         try {
@@ -51,7 +54,7 @@ record UsersFileEditor(Path file) {
             String content =
                     StrictJson.within(
                             "users file " + file,
-                            () -> changed(exists ? UsersFile.read(target) : "", change));
+                            () -> changed(exists ? UsersFile.read(target) : "", accounts, change));
             DurableFiles.write(lock, StandardCharsets.UTF_8.encode(content));
             if (exists) {
                 copyOwnership(target, lock);
@@ -66,7 +69,8 @@ record UsersFileEditor(Path file) {
         DurableFiles.syncDirectory(target.resolveSibling("."));
     }
 
-    private static String changed(String before, Consumer<ObjectNode> change) {
+    private static String changed(
+            String before, List<Account> accounts, Consumer<ObjectNode> change) {
         ObjectNode root = UsersDocument.parse(before);
         change.accept(root);
         String after = root.toPrettyString() + "\n";
@@ -74,10 +78,18 @@ record UsersFileEditor(Path file) {
             throw new InvalidArgumentException(
                     "would exceed the limit of " + UsersFile.BYTES_MAX + " bytes");
         }
-        // The routers' region and account are not known here, so health reports those mismatches.
+        Users next = Users.parse(after);
+        Users earlier = Users.parseOrEmpty(before);
         IneffectiveDeny.requireNoneAdded(
-                Users.parseOrEmpty(before).ineffectiveDenies(List.of()),
-                Users.parse(after).ineffectiveDenies(List.of()));
+                earlier.ineffectiveDenies(List.of()), next.ineffectiveDenies(List.of()));
+        List<IneffectiveDeny> foreign =
+                IneffectiveDeny.added(
+                        earlier.ineffectiveDenies(accounts), next.ineffectiveDenies(accounts));
+        if (!foreign.isEmpty()) {
+            throw new InvalidArgumentException(
+                    foreign.getFirst().message()
+                            + "; if the routers have other ones, pass --region and --account");
+        }
         return after;
     }
 

@@ -21,6 +21,7 @@ import io.kvasir.proto.v1.PutUsersRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -39,26 +40,47 @@ final class UsersOption {
                     "A users file, which servers read through their setting `users` (default: the users that the cluster holds).")
     private @Nullable Path file;
 
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            split = ",",
+            description =
+                    "With --file or for `can`: the routers' dynamodb-region, then any other regions that policies name. Default: the cluster's; us-east-1 with --file.")
+    private @Nullable List<String> regions;
+
+    @Option(
+            names = "--account",
+            paramLabel = "ID",
+            description =
+                    "With --file or for `can`: the routers' dynamodb-account. Default: the cluster's; 123456789012 with --file.")
+    private @Nullable String accountId;
+
     @Mixin private Connection connection;
 
     static InvalidArgumentException unknown(String user) {
         return new InvalidArgumentException("there is no user '" + user + "'");
     }
 
-    /// @param account the routers' region and account; the defaults for a file
+    /// @param account the routers' region and account
     record Read(Users users, Account account) {}
 
     /// A cluster's users have placeholders for their secrets.
     Read read() {
         if (file != null) {
-            return new Read(new UsersFileEditor(file).read(), Account.DEFAULT);
+            return new Read(new UsersFileEditor(file).read(), accounts(Account.DEFAULT).getFirst());
         }
         try (KvasirClient client = connection.open()) {
             GetUsersResponse read = client.admin().users();
             return new Read(
                     Users.parse(read.getDocument()),
-                    new Account(read.getRegion(), read.getAccount()));
+                    accounts(new Account(read.getRegion(), read.getAccount())).getFirst());
         }
+    }
+
+    private List<Account> accounts(Account fallback) {
+        String id = Objects.requireNonNullElse(accountId, fallback.id());
+        return (regions == null || regions.isEmpty() ? List.of(fallback.region()) : regions)
+                .stream().map(region -> new Account(region, id)).toList();
     }
 
     Users editUser(Screen screen, String name, Consumer<ObjectNode> change) throws IOException {
@@ -85,14 +107,16 @@ final class UsersOption {
         ObjectNode before = JsonNodeFactory.instance.objectNode();
         ObjectNode after = JsonNodeFactory.instance.objectNode();
         new UsersFileEditor(file)
-                .edit(root -> {
-                    before.setAll(root.deepCopy());
-                    change.accept(root);
-                    after.setAll(root);
-                    if (!inherits) {
-                        Namesakes.requireNoHeir(before, after, List.of());
-                    }
-                });
+                .edit(
+                        accounts(Account.DEFAULT),
+                        root -> {
+                            before.setAll(root.deepCopy());
+                            change.accept(root);
+                            after.setAll(root);
+                            if (!inherits) {
+                                Namesakes.requireNoHeir(before, after, List.of());
+                            }
+                        });
         RemainingAccess remaining = new RemainingAccess(before, after);
         remaining.references(List.of()).forEach(screen::warn);
         return remaining.after();

@@ -410,4 +410,20 @@ class UserCommandTest {
         assertThat(run(2, "add ann")).contains("another command is editing");
         assertThat(lock).exists();
     }
+
+    @Test
+    void addsADenyToAFileOnlyForTheRoutersRegionAndAccount() throws IOException {
+        Files.writeString(
+                directory.resolve("own.json"),
+                """
+                {"Statement": {"Effect": "Deny", "Action": "dynamodb:*",
+                 "Resource": "arn:aws:dynamodb:eu-west-1:111122223333:table/Pay"}}
+                """);
+        String add = "add ann --policy @/own.json";
+
+        assertThat(run(2, add)).contains("cannot apply", "--account");
+        assertThat(run(2, add + " --account 111122223333")).contains("cannot apply");
+        run(0, add + " --account 111122223333 --region us-east-1,eu-west-1");
+        run(0, "rotate ann --replace");
+    }
 }

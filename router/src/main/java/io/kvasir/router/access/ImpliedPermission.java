@@ -32,7 +32,15 @@ record ImpliedPermission(Permission permission, Need need) {
     static List<ImpliedPermission> of(Permission permission, Supplier<Stream<TableName>> tables) {
         Resource resource = permission.resource();
         Optional<TableName> table = resource.table();
-        // A DynamoDB action on a user's table implies nothing. That covers nearly all requests.
+        // Watches and consumer groups read a stream without an iterator.
+        if (permission.action().equals("dynamodb:GetRecords")
+                && resource.equals(resource.streams())) {
+            return List.of(
+                    new ImpliedPermission(
+                            Permission.dynamoDb("GetShardIterator", resource), Need.NOT_DENIED));
+        }
+        // Any other DynamoDB action on a user's table implies nothing. That covers nearly all
+        // requests.
         if (permission.action().startsWith("dynamodb:")
                 && table.filter(name -> SystemTableNames.contains(name.value())).isEmpty()) {
             return List.of();

@@ -2,6 +2,7 @@ package io.kvasir.router.access;
 
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.Actions;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Policy;
@@ -28,15 +29,6 @@ public record OfflineCheck(
         Optional<Policy> resourcePolicy,
         List<String> keys,
         Consumer<AccessRequest.Builder> given) {
-    /// The `kvasir:` actions that concern one table.
-    private static final List<String> ON_TABLES =
-            List.of(
-                    "ListHotKeys",
-                    "Replicate",
-                    "ManageReplica",
-                    "RecoverResourcePolicy",
-                    "ViewConsole");
-
     /// Returns the decision that denies the request, or else the one that allows it.
     ///
     /// @param action with its service, in its exact spelling
@@ -44,8 +36,12 @@ public record OfflineCheck(
     /// @throws InvalidArgumentException if no request is authorized by this action
     public Decision decide(String action, String arn) {
         String name = action.substring(action.indexOf(':') + 1);
-        boolean isOnCluster = action.startsWith("kvasir:") && !ON_TABLES.contains(name);
-        Resource named = isOnCluster ? Resource.ACCOUNT : parse(arn);
+        if (Actions.isOfSeveralRequests(action)) {
+            throw new InvalidArgumentException(
+                    name
+                            + " needs the action of each item or statement, such as PutItem or PartiQLSelect; name one of those");
+        }
+        Resource named = Actions.isOnCluster(action) ? Resource.ACCOUNT : parse(arn);
         Permission permission =
                 ItemPermissions.plain(Permission.of(action, resource(name, named)), keys);
         Decision decision = decide(permission, resourcePolicy);
@@ -123,14 +119,6 @@ public record OfflineCheck(
                     "DescribeGlobalTableSettings",
                     "ListGlobalTables" ->
                     Resource.ACCOUNT;
-            case "TransactGetItems",
-                    "TransactWriteItems",
-                    "ExecuteStatement",
-                    "BatchExecuteStatement",
-                    "ExecuteTransaction" ->
-                    throw new InvalidArgumentException(
-                            action
-                                    + " needs the action of each item or statement, such as PutItem or PartiQLSelect; name one of those");
             default -> named;
         };
     }

@@ -62,6 +62,18 @@ public final class Actions {
     /// Imports and exports need these on an archive's prefix.
     private static final String S3 = "GetObject PutObject";
 
+    private static final List<String> KVASIR_ON_TABLES =
+            of(
+                            "kvasir:",
+                            "BulkDeleteItems ListHotKeys ManageReplica RecoverResourcePolicy Replicate ViewConsole")
+                    .toList();
+
+    private static final List<String> OF_SEVERAL_REQUESTS =
+            of(
+                            "dynamodb:",
+                            "TransactGetItems TransactWriteItems ExecuteStatement BatchExecuteStatement ExecuteTransaction")
+                    .toList();
+
     private static final Pattern FORM = Pattern.compile("\\*|[a-z0-9-]+:[a-z0-9*?_-]+");
 
     static final List<String> ALL =
@@ -97,6 +109,16 @@ public final class Actions {
             throw new InvalidArgumentException("unknown action '" + pattern + "'");
         }
         return found;
+    }
+
+    /// Whether an action is checked only on the resource `*`, for the whole cluster.
+    public static boolean isOnCluster(String action) {
+        return action.startsWith("kvasir:") && !KVASIR_ON_TABLES.contains(action);
+    }
+
+    /// Whether an action is never checked, because each item or statement needs its own.
+    public static boolean isOfSeveralRequests(String action) {
+        return OF_SEVERAL_REQUESTS.contains(action);
     }
 
     /// Whether a valid pattern matches only actions that set up backups or link regions.

@@ -52,6 +52,18 @@ final class ArnPattern {
         return List.of(arn.split(":", FIELDS));
     }
 
+    /// Returns the fields of an ARN in another region and account. Those that it leaves empty stay
+    /// empty.
+    static List<String> moved(List<String> arn, Account to) {
+        if (arn.size() < FIELDS) {
+            return arn;
+        }
+        List<String> moved = new ArrayList<>(arn);
+        moved.set(REGION, arn.get(REGION).isEmpty() ? "" : to.region());
+        moved.set(ACCOUNT, arn.get(ACCOUNT).isEmpty() ? "" : to.id());
+        return moved;
+    }
+
     /// @param arn the result of [#split]
     boolean matches(List<String> arn, Context context) {
         return matches(arn, false, context);
@@ -92,6 +104,11 @@ final class ArnPattern {
         return admits(SERVICE, "dynamodb")
                 && !isOutside(account)
                 && ANY_TABLE.matcher(VARIABLE.matcher(sources.getLast()).replaceAll("*")).matches();
+    }
+
+    /// Whether this can match the ARN of some stream.
+    boolean admitsStreams() {
+        return path().contains("*") || path().contains("/stream/");
     }
 
     /// Whether this can match an ARN, for some values of its variables.

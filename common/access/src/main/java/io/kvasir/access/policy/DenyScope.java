@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 /// - One of them is in another region or account, and no other covers the same name here. A list of
 ///   one table's ARNs in several regions is therefore effective.
 /// - It is in a table's policy, but names one of its streams, which have policies of their own.
+/// - Its actions are never checked, or never on resources of that kind.
 /// - A condition needs a key that no request has, or a value that the key never has.
+///
+/// The exceptions of an Allow fail as silently, so they are judged as a Deny of what they name.
 ///
 /// A negated condition, such as "outside my region", is effective even if it is always false: it
 /// rightly denies nothing. Statements for other AWS services are not judged. Nor does it matter
@@ -46,6 +49,9 @@ public record DenyScope(List<Account> accounts, List<String> subjectKeys, List<S
                     "dynamodb:ReadDataForReplication",
                     "dynamodb:WriteDataForReplication",
                     "dynamodb:ReplicateSettings");
+
+    private static final Set<String> STREAM_READS =
+            Set.of("dynamodb:DescribeStream", "dynamodb:GetShardIterator", "dynamodb:GetRecords");
 
     /// A caller of each `aws:PrincipalType`.
     private static final List<Identity> CALLERS =
@@ -69,22 +75,68 @@ public record DenyScope(List<Account> accounts, List<String> subjectKeys, List<S
         return new DenyScope(accounts, subjectKeys, suffixes.map(path::concat).toList());
     }
 
-    /// Returns why a Deny is ineffective, and the remedy.
-    Optional<String> obstacle(Statement deny) {
-        if (deny.actions().isEmpty()) {
+    /// Returns why a Deny, or an exception of an Allow, is ineffective, and the remedy.
+    Optional<String> obstacle(Statement statement) {
+        if (statement.actions().isEmpty()) {
             return Optional.empty();
         }
+        return statement.allows() ? ofExceptions(statement) : ofDeny(statement);
+    }
+
+    private Optional<String> ofExceptions(Statement allow) {
+        Function<Account, List<String>> arns = account -> resourceArns(allow, account);
+        List<ArnPattern> excepted =
+                allow.resources().stream()
+                        .filter(each -> allow.excludesResources() && admits(each, anywhere(arns)))
+                        .toList();
+        return ofVariables(excepted.stream().map(ArnPattern::toString))
+                .or(() -> unmatched(excepted, arns, _ -> true).map(this::outside))
+                .or(() ->
+                        allow.conditions().stream()
+                                .filter(each ->
+                                        !each.needsMatch()
+                                                && each.keys().getFirst().key()
+                                                        == ConditionKey.PRINCIPAL_ARN)
+                                .flatMap(each -> ofPrincipals(each.values()).stream())
+                                .findFirst());
+    }
+
+    private Optional<String> ofDeny(Statement deny) {
         if (deny.principals().isPresent() && REPLICATION.containsAll(deny.actions())) {
             return Optional.of(
                     "a resource policy does not stop replication; remove the replica instead");
         }
-        return ofResources(deny)
+        return ofActions(deny)
+                .or(() -> ofResources(deny))
                 .or(() -> ofStreams(deny))
                 .or(() -> deny.principals().flatMap(this::ofPrincipals))
                 .or(() ->
                         deny.conditions().stream()
                                 .flatMap(each -> ofCondition(each).stream())
                                 .findFirst());
+    }
+
+    private static Optional<String> ofActions(Statement deny) {
+        if (deny.actions().stream().allMatch(Actions::isOfSeveralRequests)) {
+            return Optional.of(
+                    "transactions and PartiQL are checked by the actions of their items; deny those, such as PutItem or PartiQLSelect, with a condition on dynamodb:EnclosingOperation for transactions");
+        }
+        boolean namesCluster =
+                deny.principals().isEmpty()
+                        && (deny.excludesResources()
+                                || deny.resources().stream()
+                                        .anyMatch(ArnPattern::matchesEverything));
+        if (!namesCluster && deny.actions().stream().allMatch(Actions::isOnCluster)) {
+            return Optional.of(
+                    "its actions concern the whole cluster; deny them to a user or role, with the Resource *");
+        }
+        if (STREAM_READS.containsAll(deny.actions())
+                && !deny.excludesResources()
+                && deny.resources().stream().noneMatch(ArnPattern::admitsStreams)) {
+            return Optional.of(
+                    "its actions concern streams; name an ARN that ends in table/NAME/stream/*");
+        }
+        return Optional.empty();
     }
 
     private Optional<String> ofResources(Statement deny) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A Deny statement that cannot apply to the requests that it names.
+/// A Deny statement, or an exception of an Allow, that cannot apply to the requests that it names.
 ///
 /// @param owner such as `user ann` or `table Music`
 /// @param place the policy and the statement
@@ -26,11 +26,14 @@ public record IneffectiveDeny(String owner, JsonNode statement, String place, St
     public static void requireNoneAdded(List<IneffectiveDeny> before, List<IneffectiveDeny> after) {
         List<IneffectiveDeny> added = added(before, after);
         if (!added.isEmpty()) {
-            throw new InvalidArgumentException(
-                    added.getFirst().name()
-                            + ": the Deny cannot apply, because "
-                            + added.getFirst().reason);
+            throw new InvalidArgumentException(added.getFirst().message());
         }
+    }
+
+    public String message() {
+        boolean allows = statement.path("Effect").asText().equals("Allow");
+        return "%s: the %s cannot apply, because %s"
+                .formatted(name(), allows ? "exception" : "Deny", reason);
     }
 
     private Map.Entry<String, JsonNode> key() {

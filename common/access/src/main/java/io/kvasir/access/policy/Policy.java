@@ -70,10 +70,10 @@ public final class Policy {
                 .toList();
     }
 
-    /// Finds the Deny statements that can match no request.
+    /// Finds the Deny statements, and the exceptions of Allow statements, that can match no
+    /// request.
     public Stream<IneffectiveDeny> ineffectiveDenies(String owner, DenyScope scope) {
         return statements.stream()
-                .filter(each -> !each.allows())
                 .flatMap(each ->
                         scope
                                 .obstacle(each)
