@@ -71,6 +71,15 @@ class LinkedPeerTest {
                 .hasMessageContaining("does not list");
     }
 
+    /// Its region would otherwise remove this replica without having read its policy.
+    @Test
+    void aNewMemberIsNotToldThatThereIsNoReplica() {
+        assertThatThrownBy(() -> user.calledBy("sa").requirePeer(route("new")))
+                .hasMessageContaining("TABLE_IN_USE");
+        assertThatThrownBy(() -> user.calledBy("ap").requirePeer(route("ap")))
+                .hasMessageContaining("TABLE_NOT_FOUND");
+    }
+
     @Test
     void aNewRegionIntroducesItself() {
         user.calledBy("sa").gossip(gossip("new", "sa"));

@@ -372,7 +372,7 @@ class MultiActiveIT {
         assertThatThrownBy(() -> replicas.remove(EU)).hasMessageContaining("has no replica");
         await(() ->
                 assertThatThrownBy(() -> replicas.add(EU))
-                        .hasMessageContaining("rejects the credentials")
+                        .hasMessageContainingAll("region " + EU, "is not authorized to perform")
                         .hasMessageNotContaining(SECRET));
         assertThat(replicas.list().getReplicasList()).isEmpty();
         us.deleteTable("Private");

@@ -4,8 +4,8 @@ import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.oidc.TokenException;
+import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
-import io.kvasir.access.policy.Decision;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Session;
 import io.kvasir.access.role.SessionCredentials;
@@ -24,6 +24,7 @@ import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,21 +117,19 @@ public final class AccessControl {
         return clusterAccount;
     }
 
-    /// Decides a request in the account that it is addressed to. Until this router has restarted
-    /// with the cluster's region and account, as after a rebuild, a Deny for those applies too.
-    Decision decide(Account addressed, Function<Account, Decision> inAccount) {
+    /// Begins the description of a request, with all names that its resource has.
+    ///
+    /// Until this router has restarted with the cluster's region and account, as after a rebuild,
+    /// it has both names. In a stretched cluster, the ARNs of all regions name the same table.
+    AccessRequest.Builder request(Account addressed, String action, String arn) {
         Account held = clusterAccount;
-        if (!held.equals(account)) {
-            Decision renamed =
-                    inAccount.apply(
-                            addressed.equals(account)
-                                    ? held
-                                    : new Account(addressed.region(), held.id()));
-            if (renamed.isExplicitlyDenied()) {
-                return renamed;
-            }
-        }
-        return inAccount.apply(addressed);
+        Collection<String> stretched = otherRegions.stretched().get();
+        return AccessRequest.builder(addressed, action, arn, clock.instant())
+                .renamedTo(
+                        addressed.equals(account)
+                                ? held
+                                : new Account(addressed.region(), held.id()))
+                .servedIn(stretched.contains(addressed.region()) ? stretched : List.of());
     }
 
     public Optional<Principals> principals() {

@@ -66,7 +66,8 @@ public final class DenyReview {
     /// Checks a new version of the cluster's users. The statements of a users file that is still in
     /// force are not new, so a cluster can import that file.
     ///
-    /// @throws InvalidArgumentException if it adds an ineffective Deny
+    /// @throws InvalidArgumentException if it adds an ineffective Deny, or one that locks every
+    ///   administrator out
     public void checkUsers(String before, String after) {
         List<Account> accounts = ofUsers(control.clusterAccount());
         IneffectiveDeny.requireNoneAdded(
@@ -74,6 +75,18 @@ public final class DenyReview {
                         .flatMap(users -> users.ineffectiveDenies(accounts).stream())
                         .toList(),
                 Users.parse(after).ineffectiveDenies(accounts));
+        Account own = control.clusterAccount();
+        if (!principals.hasLocalKeys()
+                && hasAdministrator(before, own)
+                && !hasAdministrator(after, own)) {
+            throw new InvalidArgumentException(
+                    "in region %s and account %s, nobody could change the users afterwards; name those in an administrator's conditions"
+                            .formatted(own.region(), own.id()));
+        }
+    }
+
+    private boolean hasAdministrator(String users, Account own) {
+        return ofTables(own).stream().anyMatch(Users.parseOrEmpty(users)::hasAdministrator);
     }
 
     /// @param table with the policy that is replaced; empty if it is new
@@ -100,7 +113,7 @@ public final class DenyReview {
 
     static String named(List<IneffectiveDeny> denies) {
         return HealthReports.named(
-                "Deny statement", denies.stream().map(each -> "of " + each.name()).toList());
+                "restriction", denies.stream().map(each -> "of " + each.name()).toList());
     }
 
     Subject subject() {

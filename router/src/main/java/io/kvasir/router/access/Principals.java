@@ -48,6 +48,10 @@ public final class Principals {
         return secret != null ? secret : users.get().secrets().get(accessKeyId);
     }
 
+    boolean hasLocalKeys() {
+        return !unrestricted.isEmpty();
+    }
+
     boolean isLocal(String accessKeyId) {
         return unrestricted.containsKey(accessKeyId);
     }

@@ -470,14 +470,12 @@ public final class RequestGuard implements Guard {
         return user.isEmpty() ? Optional.empty() : impliedDenial(permission);
     }
 
-    /// Whether another region pulls a table's writes. The table's policy has no say in that,
-    /// because the regions would diverge. A region's user may replicate the table but not scan it.
-    /// The policy still binds users with wider rights.
+    /// Whether another region pulls a table's writes, as its user's own policies allow. The table's
+    /// policy has no say in that, because the regions would diverge. A user who has that action
+    /// only through a wildcard may normally also delete the policy.
     private boolean isReplication(Permission permission, Resource.Resolved table) {
-        Permission scan = Permission.dynamoDb("Scan", table.resource());
         return permission.action().equals("kvasir:Replicate")
-                && denial(permission, table, Optional.empty()).isEmpty()
-                && denial(scan, table, Optional.empty()).isPresent();
+                && denial(permission, table, Optional.empty()).isEmpty();
     }
 
     private Optional<String> impliedDenial(Permission permission) {
@@ -515,17 +513,13 @@ public final class RequestGuard implements Guard {
     /// Empty if the router has no users.
     private Optional<Decision> decide(
             Permission permission, Resource.Resolved resource, Optional<Policy> policy) {
-        return user.map(caller ->
-                control.decide(
-                        account, in -> caller.decide(request(in, permission, resource), policy)));
+        return user.map(caller -> caller.decide(request(permission, resource), policy));
     }
 
-    private AccessRequest request(Account in, Permission permission, Resource.Resolved resource) {
-        String arn = resource.resource().arn(in);
+    private AccessRequest request(Permission permission, Resource.Resolved resource) {
+        String arn = resource.resource().arn(account);
         AccessRequest.Builder request =
-                origin.describe(
-                                AccessRequest.builder(
-                                        in, permission.action(), arn, control.clock.instant()))
+                origin.describe(control.request(account, permission.action(), arn))
                         .resourceTags(resource.tags())
                         .with(ConditionKey.RETURN_CONSUMED_CAPACITY, returnedCapacity);
         permission.conditionKeys().accept(request);

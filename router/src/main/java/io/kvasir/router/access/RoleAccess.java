@@ -3,7 +3,6 @@ package io.kvasir.router.access;
 import io.kvasir.access.audit.AuditEvent;
 import io.kvasir.access.oidc.IdentityTokens;
 import io.kvasir.access.oidc.TokenException;
-import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.Actions;
 import io.kvasir.access.policy.Decision;
@@ -118,22 +117,10 @@ public final class RoleAccess {
     public Session assumeWithKey(
             Origin origin, Sessions.Request request, Identity caller, String accessKeyId) {
         Instant now = control().clock.instant();
-        Decision decision =
+        var assume =
                 control()
-                        .decide(
-                                account(),
-                                in -> {
-                                    var assume =
-                                            AccessRequest.builder(
-                                                    in,
-                                                    Actions.ASSUME_ROLE,
-                                                    in.roleArn(request.role()),
-                                                    now);
-                                    return Decision.of(
-                                            caller,
-                                            origin.describe(assume).build(),
-                                            Optional.empty());
-                                });
+                        .request(account(), Actions.ASSUME_ROLE, account().roleArn(request.role()));
+        Decision decision = Decision.of(caller, origin.describe(assume).build(), Optional.empty());
         Session session =
                 audited(
                         origin,

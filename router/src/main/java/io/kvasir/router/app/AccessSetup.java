@@ -5,7 +5,6 @@ import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
 import io.kvasir.access.user.UsersFile;
-import io.kvasir.model.cluster.Node;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.OtherRegions;
 import io.kvasir.router.access.Principals;
@@ -19,7 +18,6 @@ import io.kvasir.runtime.lifecycle.Closing;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -58,22 +56,11 @@ final class AccessSetup {
         MultiRegion regions = jobs.features().regions();
         control.setOtherRegions(
                 new OtherRegions(
-                        () -> stretchedRegions(config, core),
+                        new StretchedRegions(config, core),
                         regions.linked(),
-                        (table, region) -> ApiOperations.replica(regions, table, region)));
+                        (table, region, action) ->
+                                ApiOperations.replica(regions, table, region, action)));
         return Optional.of(control);
-    }
-
-    /// In a stretched cluster, the zone of each router and node is its region.
-    static List<String> stretchedRegions(RouterConfig config, RoutingCore core) {
-        return config.zone().equals(config.dynamodb().region())
-                ? core.map().nodes().stream()
-                        .map(Node::zone)
-                        .filter(zone -> !zone.isEmpty())
-                        .distinct()
-                        .sorted()
-                        .toList()
-                : List.of();
     }
 
     static Optional<Principals> principals(

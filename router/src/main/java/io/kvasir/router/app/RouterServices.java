@@ -69,7 +69,7 @@ record RouterServices(
                 new ArnScope(
                         config.dynamodb().arn(),
                         jobs.features().regions().linked(),
-                        () -> AccessSetup.stretchedRegions(config, core),
+                        new StretchedRegions(config, core),
                         config.dynamodb().strictArns()),
                 config.requestTimeout(),
                 Clock.systemUTC(),

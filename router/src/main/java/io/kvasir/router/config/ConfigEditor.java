@@ -3,7 +3,6 @@ package io.kvasir.router.config;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Deadline;
 import io.kvasir.access.oidc.Issuer;
-import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.Policy;
@@ -35,16 +34,13 @@ import io.kvasir.runtime.config.ClusterSetting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// The editor of the cluster's users and settings. It validates a change against the leader's
 /// current version, and replaces only that version. Methods block.
@@ -178,35 +174,26 @@ public record ConfigEditor(
         }
     }
 
-    /// A Deny such as "outside my region" applies as soon as the cluster is renamed, and then also
+    /// A Deny such as "outside my region" applies once the renamed routers restart, and then also
     /// denies the change that would undo it.
     ///
     /// @throws InvalidArgumentException if the last administrator would be locked out
     public static void requireAdministratorKept(Users users, Account present, Account next) {
-        if (allowsAnybody(users, putUsersIn(present)) && !allowsAnybody(users, putUsersIn(next))) {
+        if (users.hasAdministrator(present) && !users.hasAdministrator(next)) {
             throw new InvalidArgumentException(
                     "in region %s and account %s, nobody could change the users; first name both the old and the new ones in an administrator's conditions"
                             .formatted(next.region(), next.id()));
         }
     }
 
+    /// Restored users may be meant for a region and account that this router does not have yet.
     private boolean hasAdministrator(Users users) {
-        return allowsAnybody(users, putUsersIn(account).unknown(ConditionKey.REQUESTED_REGION));
-    }
-
-    private static AccessRequest.Builder putUsersIn(Account account) {
-        return AccessRequest.builder(account, "kvasir:PutUsers", "*", Instant.now())
-                .with(ConditionKey.SECURE_TRANSPORT, "true")
-                .unknown(ConditionKey.SOURCE_IP, ConditionKey.USER_AGENT);
-    }
-
-    private static boolean allowsAnybody(Users users, AccessRequest.Builder builder) {
-        AccessRequest request = builder.build();
-        return Stream.concat(
-                        users.all().stream().filter(user -> !user.keyIds().isEmpty()),
-                        users.roles().all().stream()
-                                .map(role -> new User(role.identity("any", ""), List.of())))
-                .anyMatch(user -> user.decide(request, Optional.empty()).isAllowed());
+        return users.hasAdministrator(
+                account,
+                ConditionKey.REQUESTED_REGION,
+                ConditionKey.PRINCIPAL_ACCOUNT,
+                ConditionKey.RESOURCE_ACCOUNT,
+                ConditionKey.PRINCIPAL_ARN);
     }
 
     /// Adds the user `admin`, unless the cluster has ever held users.

@@ -194,8 +194,9 @@ public final class ApiOperations {
 
     /// Reads a table's replica from another region, for its tags and policy; empty if that has
     /// none.
-    public static Optional<Table> replica(MultiRegion regions, Table table, String region) {
-        return RegionalCalls.replica(regions, table, region);
+    public static Optional<Table> replica(
+            MultiRegion regions, Table table, String region, String action) {
+        return RegionalCalls.replica(regions, table, region, action);
     }
 
     public @Nullable ApiOperation find(String name) {

@@ -11,6 +11,7 @@ import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.router.access.ReplicaAccess;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param local the router's region
 record RegionalCalls(Core core, MultiRegion regions, String local) {
-    /// A request without JSON. Its response is the `kvasir.v1.Table` in Base64.
-    private static final String GET_REPLICA = "GetReplica";
+    /// Its response is the `kvasir.v1.Table` in Base64.
+    private static final String GET_REPLICA = ReplicaAccess.GET_REPLICA;
 
     /// Authorizes a call for another region, and returns its response. Empty if the call is for
     /// this region, which has to authorize it.
@@ -106,9 +107,9 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
     /// Reads a table's replica from another region; empty if that has none.
     ///
     /// @throws RequestFailedException if the region cannot tell
-    static Optional<Table> replica(MultiRegion regions, Table table, String region) {
+    static Optional<Table> replica(MultiRegion regions, Table table, String region, String action) {
         try {
-            return regions.forward(table, region, encode(GET_REPLICA, ""))
+            return regions.forward(table, region, encode(GET_REPLICA, action))
                     .map(response -> parse(ForwardedResponse.decode(response).contentOrThrow()));
         } catch (DynamoDbException e) {
             throw new RequestFailedException(

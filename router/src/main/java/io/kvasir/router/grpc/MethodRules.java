@@ -174,7 +174,10 @@ final class MethodRules {
 
     private void addTables() {
         add(TablesGrpc.getCreateTableMethod(), Check.NEW_TABLE, MethodRules::createTable);
-        add(TablesGrpc.getUpdateTableMethod(), Check.ONCE, MethodRules::updateTable);
+        onReplica(
+                TablesGrpc.getUpdateTableMethod(),
+                MethodRules::updateTable,
+                MethodRules::changeShared);
         once(
                 TablesGrpc.getDescribeTableMethod(),
                 request -> Permission.dynamoDb("DescribeTable", table(request.getTable())));
@@ -364,10 +367,9 @@ final class MethodRules {
         onReplica(
                 RegionLinkGrpc.getForwardMethod(),
                 request -> link(request.getRoute(), true),
-                // The first line names the operation.
                 (request, access) ->
                         access.requireForwarded(
-                                request.getRequest().toStringUtf8().split("\n", 2)[0],
+                                request.getRequest().toStringUtf8(),
                                 table(request.getRoute().getTable())));
         onReplica(
                 RegionLinkGrpc.getGossipMethod(),
@@ -543,6 +545,18 @@ final class MethodRules {
             needed.add(Permission.dynamoDb("UpdateTable", table));
         }
         return needed;
+    }
+
+    private static void changeShared(UpdateTableRequest request, ReplicaAccess access) {
+        if (request.hasTimeToLiveAttribute() || request.hasReturnsExpired()) {
+            access.requireSharedChange("UpdateTimeToLive", table(request.getTable()));
+        }
+        if (request.hasProvisioned()
+                || request.hasOnDemand()
+                || request.getIndexChangesCount() > 0
+                || request.hasStreamChange()) {
+            access.requireSharedChange("UpdateTable", table(request.getTable()));
+        }
     }
 
     private static void addTagging(

@@ -242,16 +242,16 @@ final class GrpcPeer implements Peer, AutoCloseable {
         }
         String message = ErrorText.line(failure.message());
         // The link's credentials are at fault, not those of this router's client.
-        return failure.code() == ErrorCode.UNAUTHENTICATED
-                        || failure.code() == ErrorCode.PERMISSION_DENIED
-                ? new RequestFailedException(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "region "
-                                + name
-                                + " rejects the credentials of "
-                                + (isLinked ? "its link: " : "the regions file: ")
-                                + message)
-                : new RequestFailedException(failure.code(), "region " + name + ": " + message);
+        if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+            return new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "region "
+                            + name
+                            + " rejects the credentials of "
+                            + (isLinked ? "its link: " : "the regions file: ")
+                            + message);
+        }
+        return new RequestFailedException(failure.code(), "region " + name + ": " + message);
     }
 
     /// Closes the connections once their calls have ended.

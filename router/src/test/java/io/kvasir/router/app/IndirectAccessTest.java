@@ -5,6 +5,7 @@ import static io.kvasir.router.app.SecuredRouterTest.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import io.kvasir.access.policy.Account;
 import io.kvasir.model.Bytes;
@@ -48,7 +49,7 @@ class IndirectAccessTest {
               {"Effect": "Deny", "Action": "dynamodb:*", "Resource": "*",
                "Principal": {"AWS": "arn:aws:iam::123456789012:user/banned"}},
               {"Effect": "Deny", "Action": "*", "Resource": "*",
-               "Principal": {"AWS": "arn:aws:iam::123456789012:user/shut-out"}},
+               "Principal": {"AWS": ["arn:aws:iam::123456789012:user/shut-out", "arn:aws:iam::123456789012:user/wide-link"]}},
               {"Effect": "Deny", "Action": ["dynamodb:DeleteTable", "dynamodb:TagResource"], "Resource": "*",
                "Principal": {"AWS": "arn:aws:iam::123456789012:user/link"}},
               {"Effect": "Deny", "Action": "*", "Principal": "*",
@@ -76,31 +77,46 @@ class IndirectAccessTest {
                 new SecuredRouter(
                         directory,
                         TABLE,
-                        Map.of(
-                                "denied",
-                                EVERYTHING + "," + statement("Deny", "dynamodb:*", THINGS),
-                                "banned",
-                                EVERYTHING,
-                                "viewer",
-                                statement("Allow", "kvasir:DescribeCluster", "*")
-                                        + ","
-                                        + statement("Allow", "dynamodb:DescribeTable", "*"),
-                                "reader",
-                                RECORDS,
-                                "member",
-                                RECORDS + "," + ownGroup,
-                                "writer",
-                                EVERYTHING,
-                                "blind",
-                                EVERYTHING.replace(
-                                        "}",
-                                        ",'Condition':{'StringEquals':{'dynamodb:ReturnValues':'NONE'}}}"),
-                                "link",
-                                LINK,
-                                "shut-out",
-                                LINK,
-                                "fenced",
-                                EVERYTHING + "," + statement("Deny", "*", GROUPS)));
+                        ImmutableMap.<String, String>builder()
+                                .put("wide-link", EVERYTHING)
+                                .put(
+                                        "no-iterator",
+                                        EVERYTHING
+                                                + ","
+                                                + statement(
+                                                        "Deny", "dynamodb:GetShardIterator", "*"))
+                                .putAll(
+                                        Map.of(
+                                                "denied",
+                                                EVERYTHING
+                                                        + ","
+                                                        + statement("Deny", "dynamodb:*", THINGS),
+                                                "banned",
+                                                EVERYTHING,
+                                                "viewer",
+                                                statement("Allow", "kvasir:DescribeCluster", "*")
+                                                        + ","
+                                                        + statement(
+                                                                "Allow",
+                                                                "dynamodb:DescribeTable",
+                                                                "*"),
+                                                "reader",
+                                                RECORDS,
+                                                "member",
+                                                RECORDS + "," + ownGroup,
+                                                "writer",
+                                                EVERYTHING,
+                                                "blind",
+                                                EVERYTHING.replace(
+                                                        "}",
+                                                        ",'Condition':{'StringEquals':{'dynamodb:ReturnValues':'NONE'}}}"),
+                                                "link",
+                                                LINK,
+                                                "shut-out",
+                                                LINK,
+                                                "fenced",
+                                                EVERYTHING + "," + statement("Deny", "*", GROUPS)))
+                                .buildOrThrow());
     }
 
     @AfterAll
@@ -159,6 +175,14 @@ class IndirectAccessTest {
     }
 
     @Test
+    void denyOfIteratorsBindsTheReadersThatNeedNone() {
+        assertThat(call(router.as("no-iterator"), "SettleChanges", "@T group:'any'"))
+                .contains(DENIED, "GetShardIterator");
+        assertThat(call(router.as("no-iterator"), "Changes/Watch", "@T"))
+                .contains(DENIED, "GetShardIterator");
+    }
+
+    @Test
     void transactionNeedsThePermissionForItsReturnValues() {
         assertThat(call(router.as("blind"), "TransactWrite", "actions{delete{@T}}"))
                 .doesNotContain(DENIED);
@@ -192,6 +216,10 @@ class IndirectAccessTest {
                 "link, Gossip, leave:true, true",
                 "link, Forward, request:'TagResource\\n{}', true",
                 "link, Forward, request:'DescribeTable\\n{}', false",
+                "link, Forward, request:'GetReplica\\nDeleteTable', true",
+                "link, Forward, request:'GetReplica\\nUpdateTable', false",
+                "wide-link, Gossip, leave:true, true",
+                "wide-link, ReadLog, after:1, false",
                 "shut-out, Gossip, leave:true, true",
                 "shut-out, Gossip, leave:false, false",
                 "shut-out, ReadLog, after:1, false"

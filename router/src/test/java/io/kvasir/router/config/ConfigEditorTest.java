@@ -52,6 +52,17 @@ class ConfigEditorTest {
         rename(Users.parse(UsersDocument.EMPTY), "eu-west-1");
     }
 
+    @Test
+    void acceptsUsersThatAreRestoredForAnotherAccount() {
+        String fence =
+                """
+                "fence": {"Statement": {"Effect": "Deny", "Action": "*", "Resource": "*",
+                  "Condition": {"StringNotEquals": {"aws:PrincipalAccount": "111122223333"}}}}, "p":
+                """;
+
+        check(ADMIN.replace("\"p\":", fence));
+    }
+
     private static void rename(Users users, String region) {
         ConfigEditor.requireAdministratorKept(
                 users, Account.DEFAULT, new Account(region, Account.DEFAULT.id()));

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// A test fixture: an [IndexedTable] with a stream behind access control, and the users `root` and
 /// `ann`. In requests and policies, `@T` is the table's ARN, `@S` its stream's, and `@K` a key in
@@ -35,6 +36,7 @@ final class GuardedTable implements AutoCloseable {
     private final AuditLog audit;
     private final LocalEndpoint endpoint;
     private final IndexedTable table;
+    private final AtomicReference<AccessControl> control = new AtomicReference<>();
     private volatile Users users = Users.parse("{\"users\":{}}");
     private final String stream;
 
@@ -46,7 +48,11 @@ final class GuardedTable implements AutoCloseable {
                         Optional.of(auditFile),
                         Clock.systemUTC(),
                         new SimpleMeterRegistry());
-        endpoint = new LocalEndpoint(tables -> Optional.of(control(tables)));
+        endpoint =
+                new LocalEndpoint(tables -> {
+                    control.set(control(tables));
+                    return Optional.of(control.get());
+                });
         table = new IndexedTable(endpoint);
         endpoint.signAs("root");
         table.create(
@@ -57,8 +63,16 @@ final class GuardedTable implements AutoCloseable {
     }
 
     AccessControl control(TableAdmin tables) {
+        return control(tables, Map.of("root", "unused"));
+    }
+
+    AccessControl controlWithoutRoot() {
+        return control(endpoint.cluster(), Map.of());
+    }
+
+    private AccessControl control(TableAdmin tables, Map<String, String> localKeys) {
         return new AccessControl(
-                Optional.of(new Principals(() -> users, Map.of("root", "unused"))),
+                Optional.of(new Principals(() -> users, localKeys)),
                 Account.DEFAULT,
                 tables,
                 audit,
@@ -67,18 +81,26 @@ final class GuardedTable implements AutoCloseable {
                 Optional.empty());
     }
 
+    /// The endpoint's own.
+    AccessControl control() {
+        return control.get();
+    }
+
     LocalEndpoint endpoint() {
         return endpoint;
     }
 
     /// Replaces the policy of `ann`.
     void grant(String statements) {
-        users =
-                Users.parse(
-                        json(
-                                "users:{ann:{keys:[{id:'ann-key',secret:'0123456789abcdef'}],policies:{p:{Version:'2012-10-17',Statement:["
-                                        + statements
-                                        + "]}}}}"));
+        users = Users.parse(users(statements));
+    }
+
+    /// Returns a users file in which `ann` has this policy.
+    String users(String statements) {
+        return json(
+                "users:{ann:{keys:[{id:'ann-key',secret:'0123456789abcdef'}],policies:{p:{Version:'2012-10-17',Statement:["
+                        + statements
+                        + "]}}}}");
     }
 
     User ann() {

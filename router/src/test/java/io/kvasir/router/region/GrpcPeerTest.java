@@ -15,33 +15,61 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.PeerForwardRequest;
 import io.kvasir.proto.internal.v1.PeerForwardResponse;
 import io.kvasir.proto.internal.v1.RegionLinkGrpc;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GrpcPeerTest {
-    /// A router that cannot reach a third region.
-    private static final class CutOff extends RegionLinkGrpc.RegionLinkImplBase {
+    private static final class Failing extends RegionLinkGrpc.RegionLinkImplBase {
+        private final RequestFailure failure;
+
+        Failing(RequestFailure failure) {
+            this.failure = failure;
+        }
+
         @Override
         public void forward(PeerForwardRequest request, StreamObserver<PeerForwardResponse> reply) {
-            reply.onError(
-                    Errors.toStatus(
-                            RequestFailure.of(ErrorCode.UNAVAILABLE, "no route")
-                                    .withCause(FailureCause.UNREACHABLE)));
+            reply.onError(Errors.toStatus(failure));
+        }
+    }
+
+    private static Server router(RequestFailure failure) throws IOException {
+        return NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        InsecureServerCredentials.create())
+                .addService(new Failing(failure))
+                .build()
+                .start();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PERMISSION_DENIED, NONE, PERMISSION_DENIED: region eu: no",
+        "PERMISSION_DENIED, NO_CREDENTIALS, PERMISSION_DENIED: region eu: no",
+        "UNAUTHENTICATED, NONE, rejects the credentials"
+    })
+    void distinguishesADenialFromBadCredentials(ErrorCode code, FailureCause cause, String message)
+            throws Exception {
+        Server router = router(RequestFailure.of(code, "no").withCause(cause));
+        try {
+            assertThat(failure("127.0.0.1:" + router.getPort())).hasMessageContaining(message);
+        } finally {
+            router.shutdownNow().awaitTermination();
         }
     }
 
     @Test
     void onlyACallWithoutAConnectionHasReachedNobody() throws Exception {
+        // It cannot reach a third region.
         Server router =
-                NettyServerBuilder.forAddress(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                                InsecureServerCredentials.create())
-                        .addService(new CutOff())
-                        .build()
-                        .start();
+                router(
+                        RequestFailure.of(ErrorCode.UNAVAILABLE, "no route")
+                                .withCause(FailureCause.UNREACHABLE));
         String address = "127.0.0.1:" + router.getPort();
         try {
             assertThat(failure(address))

@@ -242,6 +242,35 @@ class MultiActiveApiIT {
     }
 
     @Test
+    void theDenyOfAReplicaBindsChangesOfSharedSettingsInOtherRegions() {
+        replicate();
+        String policy =
+                """
+                {"Statement": {"Effect": "Deny", "Resource": "*", "Principal": "*",
+                  "Action": ["dynamodb:UpdateTable", "dynamodb:UpdateTimeToLive"]}}
+                """;
+        direct.putResourcePolicy(put -> put.resourceArn(arn(EU)).policy(policy));
+        Runnable expire =
+                () ->
+                        home.updateTimeToLive(update ->
+                                update.tableName(table)
+                                        .timeToLiveSpecification(
+                                                ttl -> ttl.enabled(true).attributeName("at")));
+
+        assertDenied(expire::run, EU);
+        assertDenied(
+                () ->
+                        home.updateTable(update ->
+                                update.tableName(table)
+                                        .onDemandThroughput(
+                                                limit -> limit.maxReadRequestUnits(1L))),
+                EU);
+        protect(home);
+        direct.deleteResourcePolicy(delete -> delete.resourceArn(arn(EU)));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(expire::run);
+    }
+
+    @Test
     void newReplicaEnablesAStreamOfBothImages() {
         assertThatThrownBy(() -> add("mars-1")).hasMessageContaining("not configured");
         TableDescription source = describe(home);

@@ -17,6 +17,8 @@ public final class AccessRequest {
     final Account account;
     final Instant now;
     final boolean isPrefix;
+    final Account renamed;
+    final Collection<String> regions;
     final Map<ConditionKey, List<String>> values;
     final Set<ConditionKey> unknown;
     final Set<ConditionKey> every;
@@ -27,6 +29,8 @@ public final class AccessRequest {
 
     private AccessRequest(Builder builder) {
         account = builder.account;
+        renamed = builder.renamed;
+        regions = builder.regions;
         now = builder.now;
         isPrefix = builder.isPrefix;
         values = builder.values.clone();
@@ -65,9 +69,12 @@ public final class AccessRequest {
         private Map<String, String> resourceTags = Map.of();
         private Map<String, String> requestTags = Map.of();
         private boolean isPrefix;
+        private Account renamed;
+        private Collection<String> regions = List.of();
 
         private Builder(Account account, String action, String resource, Instant now) {
             this.account = account;
+            this.renamed = account;
             this.action = action;
             this.resource = resource;
             this.now = now;
@@ -101,6 +108,20 @@ public final class AccessRequest {
         /// final `*`. An exception for any of them then applies to the whole request.
         public Builder prefix() {
             isPrefix = true;
+            return this;
+        }
+
+        /// Gives the request's region and account a second name, which they will have after a
+        /// restart. A Deny applies if it names either, and spares what it excepts under either.
+        public Builder renamedTo(Account next) {
+            renamed = next;
+            return this;
+        }
+
+        /// Declares that all these regions serve the same resource. A statement that withholds its
+        /// ARN in one of them then withholds it in all.
+        public Builder servedIn(Collection<String> all) {
+            regions = all;
             return this;
         }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// One statement of a policy.
 ///
@@ -26,10 +27,11 @@ record Statement(
         if (!actions.contains(action)) {
             return Optional.of("the action does not match");
         }
-        if (principals.isPresent() && !namesCaller(principals.get(), context)) {
+        if (principals.isPresent()
+                && !matches(context, each -> namesCaller(principals.get(), each))) {
             return Optional.of("the principal does not match");
         }
-        if (namesResource(context, false) == excludesResources) {
+        if (isNamed(context) == excludesResources) {
             return Optional.of("the resource does not match");
         }
         if (allows
@@ -38,7 +40,7 @@ record Statement(
             return Optional.of("wildcards do not allow system tables");
         }
         for (Condition condition : conditions) {
-            if (!condition.holds(context, allows)) {
+            if (!holds(condition, context)) {
                 return Optional.of("the condition " + condition + " is false");
             }
         }
@@ -68,12 +70,33 @@ record Statement(
                                 && resources.stream().noneMatch(ArnPattern::matchesEverything)));
     }
 
+    /// An Allow grants nothing under the next name of a region and account.
+    private boolean matches(Context context, Predicate<Context> test) {
+        return allows ? test.test(context) : context.underAnyName(test);
+    }
+
+    private boolean holds(Condition condition, Context context) {
+        return condition.needsMatch()
+                ? matches(context, each -> condition.holds(each, allows))
+                : !matches(context, each -> !condition.holds(each, allows));
+    }
+
+    private boolean isNamed(Context context) {
+        return (allows && !excludesResources)
+                ? namesResource(context, false)
+                : context.underAnyName(each -> namesResource(each, false));
+    }
+
     private boolean namesResource(Context context, boolean asSystemTable) {
+        boolean withholds = allows == excludesResources;
         // To withhold a prefix, a statement need only name one resource under it.
-        boolean isPrefix = context.request().isPrefix && allows == excludesResources;
+        boolean isPrefix = withholds && context.request().isPrefix;
         for (ArnPattern pattern : resources) {
+            Predicate<List<String>> matches = arn -> pattern.matches(arn, isPrefix, context);
             if ((!asSystemTable || pattern.namesSystemTable())
-                    && pattern.matches(context.resource(), isPrefix, context)) {
+                    && (withholds
+                            ? context.inAnyRegion(matches)
+                            : matches.test(context.resource()))) {
                 return true;
             }
         }
@@ -86,13 +109,13 @@ record Statement(
     /// callers without credentials, because DynamoDB has no such callers.
     private boolean namesCaller(List<String> names, Context context) {
         if (names.contains(context.userArn())
-                || names.contains(context.identity().principalArn(context.request().account))) {
+                || names.contains(context.identity().principalArn(context.account()))) {
             return true;
         }
         if (allows) {
             return names.contains("*") && !context.identity().name().equals(Identity.ANONYMOUS);
         }
-        String account = context.request().account.id();
+        String account = context.account().id();
         return names.contains("*")
                 || names.contains(account)
                 || names.contains("arn:aws:iam::" + account + ":root");

@@ -1,7 +1,9 @@
 package io.kvasir.access.user;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.access.policy.DenyScope;
 import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.IneffectiveDeny;
@@ -14,6 +16,7 @@ import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -210,6 +213,23 @@ public final class Users {
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
         }
+    }
+
+    /// Whether some key or role can change the users.
+    ///
+    /// @param unknown further keys whose conditions are decided in the caller's favour
+    public boolean hasAdministrator(Account account, ConditionKey... unknown) {
+        AccessRequest request =
+                AccessRequest.builder(account, "kvasir:PutUsers", "*", Instant.now())
+                        .with(ConditionKey.SECURE_TRANSPORT, "true")
+                        .unknown(ConditionKey.SOURCE_IP, ConditionKey.USER_AGENT)
+                        .unknown(unknown)
+                        .build();
+        return Stream.concat(
+                        byKey.values().stream(),
+                        roles.all().stream()
+                                .map(role -> new User(role.identity("any", ""), List.of())))
+                .anyMatch(user -> user.decide(request, Optional.empty()).isAllowed());
     }
 
     /// Finds the Deny statements of users and roles that can match no request.

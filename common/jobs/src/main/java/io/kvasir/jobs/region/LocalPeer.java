@@ -157,12 +157,16 @@ public final class LocalPeer implements Peer {
                         .filter(member -> member.getPhase() == Phase.REMOVED)
                         .anyMatch(member -> caller.equals(Optional.of(member.getRegion())));
         if (!isKnown && wasRemoved && stored.phase() != Phase.REMOVED) {
-            throw new RequestFailedException(
-                    ErrorCode.TABLE_IN_USE,
-                    "table "
-                            + stored.table().name()
-                            + " does not list the new replica yet; if this lasts, add the replica again");
+            throw notListed(stored);
         }
+    }
+
+    private static RequestFailedException notListed(LocalReplica replica) {
+        return new RequestFailedException(
+                ErrorCode.TABLE_IN_USE,
+                "table "
+                        + replica.table().name()
+                        + " does not list the new replica yet; if this lasts, add the replica again");
     }
 
     private void requireCaller(ReplicaGroup group, PeerRoute route) {
@@ -308,6 +312,13 @@ public final class LocalPeer implements Peer {
     /// Checks that a call is meant for the local table, and comes from one of its replicas.
     public void requirePeer(PeerRoute route) {
         LocalReplica replica = region.describe(table(route));
+        // A new member's gossip would be accepted, so it must not conclude that there is no
+        // replica.
+        if (replica.isGlobal()
+                && replica.id().equals(route.getTo())
+                && LocalReplica.member(replica.group(), route.getFrom()).isEmpty()) {
+            throw notListed(replica);
+        }
         if (!connects(route, replica)) {
             throw notReplica(replica.table().name());
         }

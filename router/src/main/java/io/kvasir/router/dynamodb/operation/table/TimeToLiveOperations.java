@@ -4,6 +4,8 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.model.table.TableName;
+import io.kvasir.router.access.Permission;
+import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.json.Structure;
@@ -37,7 +39,7 @@ public record TimeToLiveOperations(Core core) {
         return List.of(
                 ApiOperation.blocking(DESCRIBE, AccessRule.ON_TABLE, this::describe)
                         .checkingFirst(TableNameCheck::requireLength),
-                ApiOperation.blocking(UPDATE, AccessRule.ON_TABLE, this::update)
+                ApiOperation.blocking(UPDATE, TimeToLiveOperations::authorizeUpdate, this::update)
                         .checkingFirst(TableNameCheck::requireLength));
     }
 
@@ -86,5 +88,10 @@ public record TimeToLiveOperations(Core core) {
             throw DynamoDbException.validation(
                     "Time to live has been modified multiple times within a fixed interval");
         }
+    }
+
+    private static void authorizeUpdate(String action, Structure request, RequestGuard guard) {
+        guard.require(Permission.dynamoDb(action, AccessRule.table(request)));
+        guard.replicas().requireSharedChange(action, AccessRule.table(request));
     }
 }

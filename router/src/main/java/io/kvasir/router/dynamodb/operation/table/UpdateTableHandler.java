@@ -57,6 +57,16 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
                     "OnDemandThroughput",
                     WarmThroughputs.MEMBER);
 
+    /// The parameters whose changes reach all replicas.
+    private static final List<String> SHARED =
+            List.of(
+                    "ProvisionedThroughput",
+                    "BillingMode",
+                    "StreamSpecification",
+                    "OnDemandThroughput",
+                    IndexUpdates.MEMBER,
+                    VectorIndexes.UPDATES);
+
     /// Parameters that are not supported yet.
     private static final List<String> UNSUPPORTED = List.of("GlobalTableSettingsReplicationMode");
 
@@ -74,6 +84,9 @@ record UpdateTableHandler(Core core, ReplicaUpdates replicas, TableArn arn, Inst
         guard.replicas().requireCreation(AccessRule.table(request), regions(replicas, "Create"));
         guard.replicas()
                 .requireRemoval(AccessRule.table(request), regions(replicas, "Delete"), false);
+        if (SHARED.stream().anyMatch(request::has)) {
+            guard.replicas().requireSharedChange(action, AccessRule.table(request));
+        }
     }
 
     private static List<String> regions(List<Structure> updates, String kind) {
