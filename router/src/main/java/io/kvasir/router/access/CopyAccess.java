@@ -7,9 +7,11 @@ import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.DescribeBackupRequest;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
 import java.util.List;
@@ -110,7 +112,17 @@ public final class CopyAccess {
     public void requireImport(String archive, String prefix, Resource target) {
         guard.requireOnNewTable(Permission.dynamoDb("ImportTable", target));
         requireWritable(target);
-        guard.require(Permission.s3Prefix("GetObject", archive, prefix));
+        guard.require(Permission.s3("GetObject", Resource.objects(archive, prefix)));
+    }
+
+    /// Returns the caller of an import if its policies withhold some keys under the prefix, so that
+    /// the job has to check each object.
+    public static Optional<BulkOwner> restrictedOwner(
+            Caller caller, String archive, String prefix) {
+        return (caller.guard() instanceof RequestGuard guard
+                        && !guard.allows(Permission.s3Prefix("GetObject", archive, prefix)))
+                ? Optional.of(guard.owner())
+                : Optional.empty();
     }
 
     /// A new replica receives all items, in a region with policies of its own.

@@ -16,9 +16,11 @@ import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.MountedDirectory;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJobs;
+import io.kvasir.jobs.bulk.BulkRights;
 import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.internal.v1.SelfCheck;
@@ -93,6 +95,7 @@ final class JobServices {
                     PrivateFiles.NONE);
     private Optional<BackupSetupEditor> setupEditor = Optional.empty();
     private volatile Optional<ArchiveConfirmation> confirmation = Optional.empty();
+    private volatile Optional<AccessControl> access = Optional.empty();
     private boolean runsArchiveJobs;
     private volatile Set<String> backupKinds = Set.of();
 
@@ -208,7 +211,7 @@ final class JobServices {
             Set<String> others = runner.kinds();
             backups.start(runner, name);
             backupKinds = Set.copyOf(Sets.difference(runner.kinds(), others));
-            transfers.register(runner);
+            transfers.register(runner, this::rights);
             Set<String> onArchives = Set.copyOf(Sets.difference(runner.kinds(), others));
             runner.takeOnly(job -> !onArchives.contains(job.kind()) || backups.allows(job));
             measureJobs();
@@ -238,13 +241,15 @@ final class JobServices {
     }
 
     void start(Optional<AccessControl> access, MeterRegistry registry, Closing parts) {
-        runner.register(
-                BulkJobs.KIND,
-                Integer.MAX_VALUE,
-                bulk.handler(owner -> BulkAccess.rights(access, owner)));
+        this.access = access;
+        runner.register(BulkJobs.KIND, Integer.MAX_VALUE, bulk.handler(this::rights));
         measureJobs();
         // Closed first, so that no job outlives what it uses.
         parts.add(runner).start();
+    }
+
+    private BulkRights rights(BulkOwner owner) {
+        return BulkAccess.rights(access, owner);
     }
 
     private synchronized void measureJobs() {

@@ -12,6 +12,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
 import io.kvasir.router.access.AccessControl;
+import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.OfflineCheck;
 import io.kvasir.router.access.Origin;
 import io.kvasir.router.access.RequestGuard;
@@ -324,7 +325,7 @@ class AuthorizationTest {
                 .contains(DENIED, action);
     }
 
-    /// The import reads the prefix `ann/`, and the export writes it.
+    /// The export writes the prefix `ann/`. The import reads it, and its job checks each object.
     @ParameterizedTest
     @CsvSource({
         "Deny, Resource, main/ann/private/*, true",
@@ -346,9 +347,19 @@ class AuthorizationTest {
                                 objects));
 
         assertThat(copies().filter(row -> !row.operation().startsWith("Restore")))
-                .hasSize(2)
-                .allMatch(row ->
-                        table.asAnn(row.operation(), row.request()).contains(DENIED) == isDenied);
+                .map(row -> table.asAnn(row.operation(), row.request()).contains(DENIED))
+                .containsExactly(isDenied, false);
+        Caller ann =
+                table.control()
+                        .begin(
+                                new Origin(
+                                        "dynamodb",
+                                        "ImportTable",
+                                        new RemoteEnd("127.0.0.1", true)),
+                                "ann-key",
+                                "NONE")
+                        .caller(Deadline.after(1, TimeUnit.MINUTES));
+        assertThat(CopyAccess.restrictedOwner(ann, "main", "ann/").isPresent()).isEqualTo(isDenied);
     }
 
     @Test

@@ -17,11 +17,18 @@ import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.jobs.bulk.BulkRights;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.launcher.RunningCluster;
+import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
+import io.kvasir.model.table.Table;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.BulkOwner;
+import io.kvasir.proto.internal.v1.BulkState;
 import io.kvasir.proto.internal.v1.ImportRequest;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -30,6 +37,7 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
+import io.kvasir.routing.request.WriteOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,6 +56,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -393,13 +402,74 @@ class TransferIT {
                         .mapToObj("%040d\n"::formatted)
                         .collect(Collectors.joining("", "id\ntoo,long\n", ""))
                         .getBytes(UTF_8));
+        BreakingStore store = new BreakingStore(bucket, new ArrayList<>());
+
+        ImportState state = runImport("resumed", store, BulkRights.ALL).state(ImportState.parser());
+
+        assertThat(List.of(state.getImported(), state.getErrors())).containsExactly(5001L, 1L);
+        assertThat(store.opened).containsSubsequence("resumed/2", "resumed/2");
+        assertThat(items("resumed")).hasSize(5001);
+    }
+
+    @Test
+    void importFailsOnlyOnAnObjectThatItsCallerMayNotRead() throws IOException {
+        for (String key : List.of("open/a", "closed/a", "closed/pay", "late/pay")) {
+            bucket.put(key, "id\n1\n".getBytes(UTF_8));
+        }
+
+        assertThat(runImport("open", bucket, new WithoutPay(0)).status())
+                .isEqualTo(Job.Status.SUCCEEDED);
+        for (Job denied :
+                List.of(
+                        runImport("closed", bucket, new WithoutPay(0)),
+                        runImport("late", bucket, new WithoutPay(1)))) {
+            ImportState state = denied.state(ImportState.parser());
+            assertThat(state.getFailure()).contains("S3AccessDenied", "/pay");
+            assertThat(state.getImported()).isZero();
+        }
+    }
+
+    /// Rights that lose the objects named `pay` after so many checks.
+    private static final class WithoutPay implements BulkRights {
+        private final AtomicInteger allowed;
+
+        WithoutPay(int checks) {
+            allowed = new AtomicInteger(checks);
+        }
+
+        @Override
+        public void requireObject(String action, String archive, String key) {
+            if (!mayReadObject(archive, key)) {
+                throw new RequestFailedException(ErrorCode.PERMISSION_DENIED, key);
+            }
+        }
+
+        @Override
+        public boolean mayReadObject(String archive, String key) {
+            return !key.endsWith("/pay") || allowed.getAndDecrement() > 0;
+        }
+
+        @Override
+        public void requireTable(BulkState job, Table table) {}
+
+        @Override
+        public void requirePut(Table table, Item item, WriteOptions options) {}
+
+        @Override
+        public boolean mayRead(Table table, Item key) {
+            return true;
+        }
+    }
+
+    /// Imports a directory of CSV files into a table of its name, with a job runner of its own.
+    private Job runImport(String name, ObjectStore store, BulkRights rights) {
         ImportRequest.Builder request =
                 ImportRequest.newBuilder()
-                        .setClientToken("resumed")
-                        .setPrefix("resumed/")
+                        .setClientToken(name)
+                        .setPrefix(name + "/")
                         .setFormat("CSV");
         request.getTableBuilder()
-                .setTable("Resumed")
+                .setTable(name)
                 .setKeySchema(ClusterCodec.toWire(KeySchema.of("id", KeyType.S)));
         var router = RoutingCore.channel(cluster.endpoint()).build();
         String control =
@@ -409,7 +479,6 @@ class TransferIT {
                         .getAddress();
         router.shutdownNow();
         Jobs jobs = new Jobs(new MemoryJobStore(), InstantSource.system());
-        BreakingStore store = new BreakingStore(bucket, new ArrayList<>());
 
         try (RoutingCore core =
                         RoutingCore.start(RoutingConfig.of(List.of(control)), RoutingEvents.NONE);
@@ -423,19 +492,15 @@ class TransferIT {
                             _ -> 1);
             transfers.startImport(
                     request.build(),
+                    Optional.of(BulkOwner.getDefaultInstance()),
                     Caller.anonymous("ImportTable", Deadline.after(1, TimeUnit.MINUTES)));
-            transfers.register(runner);
+            transfers.register(runner, _ -> rights);
             runner.start();
-            ImportState state =
-                    await().atMost(WAIT)
-                            .until(
-                                    () -> transfers.imports().newestFirst().getFirst(),
-                                    job -> job.status() != Job.Status.RUNNING)
-                            .state(ImportState.parser());
-            assertThat(List.of(state.getImported(), state.getErrors())).containsExactly(5001L, 1L);
+            return await().atMost(WAIT)
+                    .until(
+                            () -> transfers.imports().newestFirst().getFirst(),
+                            job -> job.status() != Job.Status.RUNNING);
         }
-        assertThat(store.opened).containsSubsequence("resumed/2", "resumed/2");
-        assertThat(items("Resumed")).hasSize(5001);
     }
 
     /// A store whose second read fails at the end of the object.

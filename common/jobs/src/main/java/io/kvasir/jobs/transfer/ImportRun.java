@@ -1,6 +1,7 @@
 package io.kvasir.jobs.transfer;
 
 import io.kvasir.archive.interchange.ExportLayout;
+import io.kvasir.archive.interchange.ImportObject;
 import io.kvasir.archive.store.Archives;
 import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.jobs.Job;
@@ -9,16 +10,21 @@ import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.Parts;
+import io.kvasir.jobs.bulk.BulkRights;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.routing.ManagedTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
 
@@ -26,8 +32,13 @@ import java.util.stream.IntStream;
 /// table. With invalid records the import fails, but its table keeps the valid items.
 ///
 /// @param counts the number of parts for so many bytes
+/// @param rights returns the current rights of an import's caller
 public record ImportRun(
-        Jobs jobs, Archives archives, ManagedTables tables, LongToIntFunction counts)
+        Jobs jobs,
+        Archives archives,
+        ManagedTables tables,
+        LongToIntFunction counts,
+        Function<BulkOwner, BulkRights> rights)
         implements JobHandler {
     static final String DELETED = Transfers.CANCELLED + ": the table was deleted";
     private static final int OBJECTS_MAX = 50_000;
@@ -46,6 +57,23 @@ public record ImportRun(
                         !ExportLayout.isMetadata(object.key())
                                 && !object.key().endsWith(".DS_Store"))
                 .toList();
+    }
+
+    /// Returns the import's failure if its caller may not read an object.
+    static Optional<String> denial(
+            Function<BulkOwner, BulkRights> rights, ImportState.Builder state, String key) {
+        try {
+            if (state.hasRestrictedOwner()) {
+                rights.apply(state.getRestrictedOwner())
+                        .requireObject("GetObject", state.getRequest().getBucket(), key);
+            }
+            return Optional.empty();
+        } catch (RequestFailedException e) {
+            if (e.code() == ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            return Optional.of("S3AccessDenied: " + e.failure().message());
+        }
     }
 
     @Override
@@ -106,6 +134,14 @@ public record ImportRun(
                         + " objects have the prefix; the limit is "
                         + OBJECTS_MAX;
             }
+            Optional<String> denial =
+                    objects.stream()
+                            .filter(object -> !ImportObject.isMarker(object))
+                            .flatMap(object -> denial(rights, state, object.key()).stream())
+                            .findFirst();
+            if (denial.isPresent()) {
+                return denial.get();
+            }
             Optional<String> missing = ExportLayout.missingFile(store, listed);
             if (missing.isPresent()) {
                 return "S3NoSuchKey: the export's manifest lists "
@@ -133,11 +169,16 @@ public record ImportRun(
 
     private static List<ImportState> initial(ImportState.Builder state) {
         List<String> firsts = state.getFirstObjectsList();
+        ImportState.Builder common =
+                ImportState.newBuilder()
+                        .setRequest(state.getRequest().toBuilder().clearParametersJson())
+                        .setTableId(state.getTableId());
+        if (state.hasRestrictedOwner()) {
+            common.setRestrictedOwner(state.getRestrictedOwner());
+        }
         return IntStream.range(0, firsts.size())
                 .mapToObj(i ->
-                        ImportState.newBuilder()
-                                .setRequest(state.getRequest().toBuilder().clearParametersJson())
-                                .setTableId(state.getTableId())
+                        common.clone()
                                 .addFirstObjects(firsts.get(i))
                                 .setObjectEnd(i + 1 < firsts.size() ? firsts.get(i + 1) : "")
                                 .build())

@@ -10,12 +10,16 @@ import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.RestorePoints;
+import io.kvasir.jobs.bulk.BulkRights;
 import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ExportState;
 import io.kvasir.proto.internal.v1.ImportRequest;
@@ -30,6 +34,7 @@ import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 
 /// The facade of exports and imports. Methods block, and throw `RequestFailedException` or
@@ -74,12 +79,14 @@ public final class Transfers {
         this.tables = new ManagedTables(core);
     }
 
-    public void register(JobRunner runner) {
+    /// @param rights returns the current rights of an import's caller
+    public void register(JobRunner runner, Function<BulkOwner, BulkRights> rights) {
         if (!archives.isEmpty()) {
             ExportRun exports = new ExportRun(jobs, archives);
             runner.register(EXPORT, CONCURRENCY_MAX, exports);
             runner.register(RANGED_EXPORT, CONCURRENCY_MAX, exports);
-            runner.register(IMPORT, CONCURRENCY_MAX, new ImportRun(jobs, archives, tables, parts));
+            runner.register(
+                    IMPORT, CONCURRENCY_MAX, new ImportRun(jobs, archives, tables, parts, rights));
             runner.register(
                     RangeExport.KIND,
                     CONCURRENCY_MAX,
@@ -87,7 +94,7 @@ public final class Transfers {
             runner.register(
                     RangeImport.KIND,
                     CONCURRENCY_MAX,
-                    lease -> new RangeImport(lease, archives, tables, core.bulk()).run());
+                    lease -> new RangeImport(lease, archives, tables, core.bulk(), rights).run());
         }
     }
 
@@ -159,26 +166,32 @@ public final class Transfers {
     }
 
     /// If the call fails after it created the table, a retry with the same token uses that table.
-    public Job startImport(ImportRequest request, Caller caller) {
+    ///
+    /// @param restricted the caller, if the job has to check each object against its policies
+    public Job startImport(ImportRequest request, Optional<BulkOwner> restricted, Caller caller) {
+        if (restricted.isPresent() && !jobs.supports(Level.IMPORT_OWNERS)) {
+            throw new RequestFailedException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "a policy withholds s3:GetObject for some keys under the prefix; name a narrower prefix, or finish the upgrade to cluster level "
+                            + Level.IMPORT_OWNERS);
+        }
         check(request, request.getBucket());
         ObjectKeys.checkPrefix(request.getPrefix());
+        ImportState.Builder state = ImportState.newBuilder().setRequest(request);
+        restricted.ifPresent(state::setRestrictedOwner);
         return imports()
                 .start(
                         request.getClientToken(),
                         job -> job.state(ImportState.parser()).getRequest().equals(request),
-                        id ->
-                                new TransferRecords.New(
-                                        IMPORT,
-                                        ImportState.newBuilder()
-                                                .setRequest(request)
-                                                .setTableId(
-                                                        tables.create(
-                                                                        request.getTable(),
-                                                                        ManagedState.NONE.withFill(
-                                                                                id),
-                                                                        caller)
-                                                                .id())
-                                                .build()));
+                        id -> {
+                            Table table =
+                                    tables.create(
+                                            request.getTable(),
+                                            ManagedState.NONE.withFill(id),
+                                            caller);
+                            return new TransferRecords.New(
+                                    IMPORT, state.setTableId(table.id()).build());
+                        });
     }
 
     private void check(Message request, String bucket) {

@@ -30,6 +30,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The registry stores the creator of the join secret, and the context of creators' requests.
     public static final Level CREATOR_CONTEXTS = REVERTED_DISKS;
 
+    /// An import can check each object against its caller's policies.
+    public static final Level IMPORT_OWNERS = REVERTED_DISKS;
+
     /// The links to other regions store the names of those that were unlinked by force.
     public static final Level LOCKED_OUT_REGIONS = REVERTED_DISKS;
 

@@ -17,6 +17,7 @@ import io.kvasir.proto.internal.v1.ExportFilter;
 import io.kvasir.proto.internal.v1.ExportRequest;
 import io.kvasir.proto.internal.v1.ImportRequest;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.router.access.CopyAccess;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
@@ -117,8 +118,7 @@ public final class TransferOperations {
                         TransferShapes.IMPORT,
                         (_, request, guard) -> authorizeImport(request, guard),
                         imports,
-                        (request, by) ->
-                                reply(imports, transfers.startImport(importRequest(request), by))),
+                        (request, by) -> reply(imports, startImport(importRequest(request), by))),
                 operation(
                         TransferShapes.DESCRIBE_EXPORT,
                         AccessRule.on(request -> child("export", request.text("ExportArn", ""))),
@@ -179,6 +179,13 @@ public final class TransferOperations {
                         throw error(kind, Errors.of(e));
                     }
                 });
+    }
+
+    private Job startImport(ImportRequest request, Caller by) {
+        return transfers.startImport(
+                request,
+                CopyAccess.restrictedOwner(by, request.getBucket(), request.getPrefix()),
+                by);
     }
 
     private static void authorizeExport(Structure request, RequestGuard guard) {
