@@ -77,7 +77,8 @@ public final class ReplicaAccess {
             return;
         }
         Map<String, CompletableFuture<Optional<Table>>> replicas = new LinkedHashMap<>();
-        current(table)
+        table.table()
+                .flatMap(guard::described)
                 .ifPresent(local ->
                         GlobalTables.replicas(local)
                                 .forEach(each ->

@@ -45,6 +45,7 @@ import java.util.function.Supplier;
 /// The authorization of one request, which it reports to its [AuditTrail]. A denial is thrown as a
 /// `RequestFailedException` with PERMISSION_DENIED. No decision reads an item.
 public final class RequestGuard implements Guard {
+    private static final String REPLICATE = "kvasir:Replicate";
     private static final Set<String> STATEMENT_OPERATIONS =
             Set.of("ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction");
 
@@ -471,11 +472,23 @@ public final class RequestGuard implements Guard {
     }
 
     /// Whether another region pulls a table's writes, as its user's own policies allow. The table's
-    /// policy has no say in that, because the regions would diverge. A user who has that action
-    /// only through a wildcard may normally also delete the policy.
+    /// policy has no say in that, because the regions would diverge.
     private boolean isReplication(Permission permission, Resource.Resolved table) {
-        return permission.action().equals("kvasir:Replicate")
-                && denial(permission, table, Optional.empty()).isEmpty();
+        return permission.action().equals(REPLICATE)
+                && denial(permission, table, Optional.empty()).isEmpty()
+                && mayBeRegion(table);
+    }
+
+    /// Routers do not know which users other regions call as. So a table's policy binds only an
+    /// ordinary reader: one that has the action through a wildcard, and cannot delete the policy.
+    private boolean mayBeRegion(Resource.Resolved table) {
+        Permission scan = Permission.dynamoDb("Scan", table.resource());
+        Permission delete = Permission.dynamoDb("DeleteResourcePolicy", table.resource());
+        return user.stream()
+                        .flatMap(each -> each.identity().policies().stream())
+                        .anyMatch(each -> each.allowsByName(REPLICATE))
+                || denial(scan, table, Optional.empty()).isPresent()
+                || denial(delete, table, table.policy().map(control::parsed)).isEmpty();
     }
 
     private Optional<String> impliedDenial(Permission permission) {
@@ -487,7 +500,9 @@ public final class RequestGuard implements Guard {
                 Optional<Policy> policy =
                         resource.policy()
                                 .filter(_ ->
-                                        implied.need() != ImpliedPermission.Need.NOT_DENIED_TO_USER)
+                                        implied.need() != ImpliedPermission.Need.NOT_DENIED_TO_USER
+                                                || (permission.action().equals(REPLICATE)
+                                                        && !mayBeRegion(resource)))
                                 .map(control::parsed);
                 if (decide(other, resource, policy).filter(implied::isViolatedBy).isPresent()) {
                     return denial(other, resource, policy);

@@ -25,8 +25,15 @@ import java.util.Optional;
 final class AccessSetup {
     private AccessSetup() {}
 
+    /// Even without users of its own, a router has to respect the policies of other regions.
+    static boolean guardsRequests(RouterConfig config) {
+        return config.security().guardsRequests()
+                || (config.jobs().regions().isPresent()
+                        && !config.dynamodb().emulation().isTrial());
+    }
+
     static DataPlane guarded(RouterConfig config, DataPlane data) {
-        return config.security().guardsRequests() ? AccessControl.guard(data) : data;
+        return guardsRequests(config) ? AccessControl.guard(data) : data;
     }
 
     static Optional<AccessControl> accessControl(
@@ -37,7 +44,7 @@ final class AccessSetup {
             PrometheusMeterRegistry registry,
             Closing parts) {
         SecurityConfig security = config.security();
-        if (!security.guardsRequests()) {
+        if (!guardsRequests(config)) {
             return Optional.empty();
         }
         Clock clock = Clock.systemUTC();

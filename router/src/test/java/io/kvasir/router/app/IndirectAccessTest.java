@@ -50,6 +50,8 @@ class IndirectAccessTest {
                "Principal": {"AWS": "arn:aws:iam::123456789012:user/banned"}},
               {"Effect": "Deny", "Action": "*", "Resource": "*",
                "Principal": {"AWS": ["arn:aws:iam::123456789012:user/shut-out", "arn:aws:iam::123456789012:user/wide-link"]}},
+              {"Effect": "Deny", "Action": "dynamodb:Scan", "Resource": "*",
+               "Principal": {"AWS": ["arn:aws:iam::123456789012:user/deputy", "arn:aws:iam::123456789012:user/reading-link"]}},
               {"Effect": "Deny", "Action": ["dynamodb:DeleteTable", "dynamodb:TagResource"], "Resource": "*",
                "Principal": {"AWS": "arn:aws:iam::123456789012:user/link"}},
               {"Effect": "Deny", "Action": "*", "Principal": "*",
@@ -79,6 +81,17 @@ class IndirectAccessTest {
                         TABLE,
                         ImmutableMap.<String, String>builder()
                                 .put("wide-link", EVERYTHING)
+                                .put(
+                                        "reading-link",
+                                        LINK + "," + statement("Allow", "dynamodb:Scan", "*"))
+                                .put(
+                                        "deputy",
+                                        EVERYTHING
+                                                + ","
+                                                + statement(
+                                                        "Deny",
+                                                        "dynamodb:DeleteResourcePolicy",
+                                                        "*"))
                                 .put(
                                         "no-iterator",
                                         EVERYTHING
@@ -220,6 +233,8 @@ class IndirectAccessTest {
                 "link, Forward, request:'GetReplica\\nUpdateTable', false",
                 "wide-link, Gossip, leave:true, true",
                 "wide-link, ReadLog, after:1, false",
+                "reading-link, ReadLog, after:1, false",
+                "deputy, ReadLog, after:1, true",
                 "shut-out, Gossip, leave:true, true",
                 "shut-out, Gossip, leave:false, false",
                 "shut-out, ReadLog, after:1, false"

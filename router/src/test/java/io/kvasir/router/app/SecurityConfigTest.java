@@ -37,6 +37,20 @@ class SecurityConfigTest {
         assertThat(hasStrictArns(Map.of("KVASIR_TRIAL", "true"))).isFalse();
     }
 
+    /// Its guard submits changes of shared settings to the other regions' policies.
+    @Test
+    void aRouterWithRegionsHasAGuardEvenWithoutUsers() {
+        assertThat(isGuarded(Map.of("KVASIR_REGIONS", "regions.yaml"))).isTrue();
+        assertThat(isGuarded(Map.of("KVASIR_REGIONS", "regions.yaml", "KVASIR_TRIAL", "true")))
+                .isFalse();
+        assertThat(isGuarded(Map.of())).isFalse();
+    }
+
+    private static boolean isGuarded(Map<String, String> environment) {
+        return AccessSetup.guardsRequests(
+                RouterConfig.from(Settings.load(Optional.empty(), environment, Map.of())));
+    }
+
     private static boolean hasStrictArns(Map<String, String> environment) {
         return RouterConfig.from(Settings.load(Optional.empty(), environment, Map.of()))
                 .dynamodb()

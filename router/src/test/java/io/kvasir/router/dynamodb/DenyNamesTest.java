@@ -78,6 +78,8 @@ class DenyNamesTest {
                     Deny  | IF{StringNotEquals:{'aws:RequestedRegion':'eu-west-1'}}     | false
                     Deny  | IF{StringNotEquals:{'aws:RequestedRegion':'us-east-1'}}     | false
                     Deny  | IF{StringNotEquals:{'aws:RequestedRegion':'ap-south-1'}}    | true
+                    Allow | IF{ArnNotEquals:{'aws:PrincipalArn':'arn:aws:iam::111122223333:user/ann'}} | true
+                    Allow | IF{ArnNotEquals:{'aws:PrincipalArn':'arn:aws:iam::111122223333:user/bob'}} | false
                     Deny  | IF{StringNotEquals:{'aws:PrincipalAccount':'111122223333'}} | false
                     Deny  | IF{ArnEquals:{'aws:PrincipalArn':'arn:aws:iam::111122223333:user/ann'}} | true
                     Deny  | Resource:'@E',Condition:{ArnNotEquals:{'aws:PrincipalArn':'arn:aws:iam::111122223333:user/bob'}} | true

@@ -108,7 +108,12 @@ final class ArnPattern {
 
     /// Whether this can match the ARN of some stream.
     boolean admitsStreams() {
-        return path().contains("*") || path().contains("/stream/");
+        String pattern = VARIABLE.matcher(path()).replaceAll("*");
+        List<String> parts = List.of(pattern.split("/", -1));
+        String table = parts.size() > 1 ? parts.get(1) : "";
+        return Glob.of(pattern).matchesSomeStartingWith("table/" + table + "/stream/")
+                && !(parts.size() > 2
+                        && List.of("index", "backup", "export", "import").contains(parts.get(2)));
     }
 
     /// Whether this can match an ARN, for some values of its variables.

@@ -121,6 +121,14 @@ public final class Policy {
         return statements.stream().anyMatch(each -> each.makesExceptions(action));
     }
 
+    /// Whether an Allow spells the action out, without a wildcard.
+    public boolean allowsByName(String action) {
+        return statements.stream()
+                .filter(each -> each.allows() && each.source().has("Action"))
+                .flatMap(each -> StrictJson.texts(each.source().path("Action"), "Action").stream())
+                .anyMatch(action::equalsIgnoreCase);
+    }
+
     /// Whether any Deny statement names the action.
     public boolean mayDeny(String action) {
         return statements.stream()

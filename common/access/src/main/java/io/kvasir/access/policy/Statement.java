@@ -78,7 +78,7 @@ record Statement(
     private boolean holds(Condition condition, Context context) {
         return condition.needsMatch()
                 ? matches(context, each -> condition.holds(each, allows))
-                : !matches(context, each -> !condition.holds(each, allows));
+                : !context.underAnyName(each -> !condition.holds(each, allows));
     }
 
     private boolean isNamed(Context context) {

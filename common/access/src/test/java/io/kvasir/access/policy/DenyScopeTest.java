@@ -22,6 +22,11 @@ class DenyScopeTest {
                     Deny  | 'kvasir:*'            | 'Resource':'@T'                              |
                     Deny  | 'dynamodb:GetRecords' | 'Resource':'@T'                              | /stream/*
                     Deny  | 'dynamodb:GetRecords' | 'Resource':['@T','@T/*']                     |
+                    Deny  | 'dynamodb:GetRecords' | 'Resource':['@T','@T/index/*']               | /stream/*
+                    Deny  | 'dynamodb:GetRecords' | 'Resource':'@T*/index/*'                     | /stream/*
+                    Deny  | 'dynamodb:GetRecords' | 'Resource':'@T/stream/2030'                  |
+                    Deny  | 'dynamodb:GetRecords' | 'Resource':'@T*'                             |
+                    Deny  | 'dynamodb:GetRecords' | 'Resource':'*'                               |
                     Allow | 'dynamodb:*' | 'NotResource':'@F'                                    | exception cannot apply
                     Allow | 'dynamodb:*' | 'NotResource':['arn:aws:sqs:*:*:q','@F']              | 111122223333
                     Allow | 'dynamodb:*' | 'NotResource':'@T${aws:SourceVpc}'                    | aws:SourceVpc
