@@ -12,6 +12,7 @@ import io.kvasir.cli.context.ContextCommand;
 import io.kvasir.cli.dev.DevCommand;
 import io.kvasir.cli.item.ItemCommand;
 import io.kvasir.cli.item.SqlCommand;
+import io.kvasir.cli.kubernetes.KubernetesCommand;
 import io.kvasir.cli.local.LinkCommand;
 import io.kvasir.cli.local.LocalCommand;
 import io.kvasir.cli.machine.MachineCommand;
@@ -95,6 +96,7 @@ public final class Kvasir {
         COMMANDS.put("import", ImportCommand.class);
         COMMANDS.put("export", ExportCommand.class);
         COMMANDS.put("rehearse", TrainingRunCommand.class);
+        COMMANDS.put("kubernetes", KubernetesCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("help", HelpCommand.class);
     }
