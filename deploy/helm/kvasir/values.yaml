@@ -13,33 +13,41 @@ image:
 # Part of every Raft address: it cannot change after the installation.
 clusterDomain: cluster.local
 
+# Allows less than TLS and users on all ports. Both are then off unless you set them, or the release was installed with them.
+insecure: false
+
 tls:
-  # Between servers: off, accept, prefer or require. Install with require; a running release moves one step per upgrade.
-  mode: "off"
+  # Between servers: off, accept, prefer or require, which is the default. A running release moves one step per upgrade.
+  mode: ""
   # For the routers' client ports, and for metrics, probes and the console: off, accept or require. Both follow `mode` by default.
   clientMode: ""
   httpMode: ""
+  # Additional DNS names by which clients reach the routers.
+  routerHosts: []
+  # By default, the chart generates and renews the certificates. They can come from cert-manager instead.
   certManager:
     enabled: false
     # An issuer that serves only this release: {name: vault, kind: Issuer}. By default the chart creates an authority.
     issuerRef: {}
-    # Additional DNS names by which clients reach the routers.
+    # Added to `tls.routerHosts`.
     routerHosts: []
-  # Without cert-manager: secrets with `tls.crt` and `tls.key`, for nodes and control planes, and for routers.
+  # Or from secrets with `tls.crt` and `tls.key`, for nodes and control planes, and for routers.
   memberSecret: ""
   routerSecret: ""
-  # A secret whose `ca.crt` has the authorities that all pods trust. Defaults to the routers' secret.
+  # A secret whose `ca.crt` has the authorities that all pods trust. Defaults to the generated one, or to the routers' secret.
   authoritySecret: ""
 
-# Lets the cluster hold users, roles and shared settings; see docs/CLUSTER-CONFIG.md. Needs `tls.mode: require`.
-clusterConfig: false
+# Lets the cluster hold users, roles and shared settings; see docs/CLUSTER-CONFIG.md. Defaults to true, unless `users.secret` is set.
+# The chart generates a local key and an administrator, unless you set this together with `tls.mode` and your own certificates.
+clusterConfig: null
 
 users:
-  # A secret whose key `users.json` is the users file. Without it or `clusterConfig`, every caller may do everything.
+  # A secret whose key `users.json` is a users file, instead of the users that the cluster holds.
   secret: ""
   # Lets routers read the API server's signing keys, for roles that trust service accounts: mounts `token` and `ca.crt` in /run/kvasir/users.
   kubernetesIssuer: false
-  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: the user of `helm test` and of commands in a router's pod.
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: the user of `helm test` and of commands in a router's pod. Defaults
+  # to the generated local key.
   commandSecret: ""
 
 controlPlane:
@@ -99,7 +107,7 @@ routers:
   service:
     type: ClusterIP
     annotations: {}
-  # For the DynamoDB endpoint. `tlsSecret` names a secret with the certificate of `host`.
+  # For the DynamoDB endpoint. `tlsSecret` names a secret with the certificate of `host`, and is required.
   ingress:
     enabled: false
     className: ""
@@ -152,7 +160,7 @@ stretched:
 #       group: mails            # defaults to the trigger's name
 #       replicas: 2             # defaults to 1; replicas share the changes
 #       options: {batch: 500}   # additional command options
-#       credentialsSecret: key  # its user, in the format of users.commandSecret
+#       credentialsSecret: key  # its user, like users.commandSecret; required by default
 #
 # `resources`, `nodeSelector`, `tolerations`, `priorityClassName` and `topologySpreadConstraints` are as above.
 triggers: {}
@@ -176,14 +184,18 @@ dashboard:
 
 # Only this release's pods can reach the internal ports, and only pods in this namespace can reach the routers and the console.
 # `clients` lists additional NetworkPolicy peers that may use the routers. `monitoring` lists those that may reach the console and
-# the control planes' metrics, which share a port: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+# the metrics: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
 networkPolicy:
   enabled: true
   clients: []
   monitoring: []
 
-# Permits an upgrade that turns authentication off, by dropping `users.secret`, `clusterConfig` or `routers.credentialsSecret`.
+# With `insecure`, permits an upgrade that drops `users.secret`, `clusterConfig` or `routers.credentialsSecret`.
 allowRemovingAuthentication: false
+
+# Only for tools that apply `helm template`: whether the release's workloads have the selector that keeps an open release from being
+# secured at once. Set it if the API server rejects a change of the security values: README.md.
+upgradeGuard: null
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires
 # Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy, which is cluster-wide.

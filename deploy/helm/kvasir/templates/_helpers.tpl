@@ -88,7 +88,7 @@ priorityClassName: {{ . }}
 {{/* Security settings and image pull secrets of any pod. */}}
 {{- define "kvasir.rights" -}}
 enableServiceLinks: false
-automountServiceAccountToken: false
+automountServiceAccountToken: {{ hasKey . "callsApi" }}
 securityContext:
   runAsNonRoot: true
   runAsUser: 10001

@@ -39,8 +39,7 @@ spec:
   updateStrategy: {type: OnDelete, rollingUpdate: null}
   {{- end }}
   selector:
-    matchLabels:
-      {{- include "kvasir.selector" . | nindent 6 }}
+    {{- include "kvasir.workloadSelector" . | nindent 4 }}
   template:
     {{- $pod | nindent 4 }}
   volumeClaimTemplates:

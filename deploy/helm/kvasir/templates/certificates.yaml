@@ -31,11 +31,7 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never}
   issuerRef: {name: {{ $name }}-self-signed}
 {{- end }}
-{{- /* The wildcard covers nodes that are added later. */}}
-{{- $members := list (print "*" (include "kvasir.domain" $part)) }}
-{{- $service := print $name "." .Release.Namespace }}
-{{- $routers := concat (list $name $service (print $service ".svc") (print $name (include "kvasir.domain" $part))) ($managed.routerHosts | default list) }}
-{{- range $role, $hosts := dict "member" $members "router" $routers }}
+{{- range $role, $hosts := include "kvasir.hosts" . | fromJson }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -47,8 +43,7 @@ spec:
   commonName: {{ $name }}-{{ $role }}
   subject: {organizationalUnits: [{{ $role }}]}
   secretName: {{ $name }}-{{ $role }}-tls
-  # Loopback is for `kubectl exec` and `kubectl port-forward`.
-  dnsNames: {{ append $hosts "localhost" | toJson }}
+  dnsNames: {{ toJson $hosts }}
   ipAddresses: [127.0.0.1]
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}

@@ -1,5 +1,7 @@
 {{- $part := dict "root" $ "part" "router" "http" 7480 "values" .Values.routers }}
 {{- $links := include "kvasir.links" . | fromJson }}
+{{- $security := include "kvasir.security" . | fromJson }}
+{{- $keys := compact (list $security.localKey .Values.routers.credentialsSecret) }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -42,8 +44,7 @@ spec:
 spec:
 {{- end }}
   selector:
-    matchLabels:
-      {{- include "kvasir.selector" $part | nindent 6 }}
+    {{- include "kvasir.workloadSelector" $part | nindent 4 }}
   template:
     metadata:
       {{- include "kvasir.podMetadata" $part | nindent 6 }}
@@ -52,8 +53,19 @@ spec:
         {{- end }}
     spec:
       {{- include "kvasir.pod" $part | nindent 6 }}
+      {{- if gt (len $keys) 1 }}
+      # A router reads its local keys from one file.
+      initContainers:
+        - name: credentials
+          {{- include "kvasir.image" $part | nindent 10 }}
+          command: [sh, -c, "umask 077 && cat /run/kvasir/keys/generated /run/kvasir/keys/credentials >/tmp/credentials"]
+          resources: {{ toJson $part.values.resources }}
+          volumeMounts: [{name: tmp, mountPath: /tmp}, {name: keys, mountPath: /run/kvasir/keys, readOnly: true}]
+      {{- end }}
       containers:
         - {{- include "kvasir.container" $part | nindent 10 }}
+          # Commands such as `kvasir backup setup` write files there.
+          workingDir: /tmp
           args:
             - router
             - --id=$(POD_NAME)
@@ -62,8 +74,8 @@ spec:
             - --control-planes={{ include "kvasir.controlPlanes" (dict "root" $) }}
             # Lets a restarted container serve without a control plane.
             - --map-cache=/tmp/partition-map
-            {{- with .Values.routers.credentialsSecret }}
-            - --dynamodb-credentials=/etc/kvasir/credentials
+            {{- with $keys }}
+            - --dynamodb-credentials={{ gt (len .) 1 | ternary "/tmp" "/run/kvasir/keys" }}/credentials
             {{- end }}
             {{- include "kvasir.secured" (list $part "args") | indent 12 }}
             {{- include "kvasir.elements" $links.args | indent 12 }}
@@ -78,16 +90,22 @@ spec:
             - {name: tmp, mountPath: /tmp}
             {{- include "kvasir.secured" (list $part "mounts") | indent 12 }}
             {{- include "kvasir.elements" $links.mounts | indent 12 }}
-            {{- with .Values.routers.credentialsSecret }}
-            - {name: credentials, mountPath: /etc/kvasir, readOnly: true}
+            {{- if $keys }}
+            - {name: keys, mountPath: /run/kvasir/keys, readOnly: true}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- include "kvasir.secured" (list $part "volumes") | indent 8 }}
         {{- include "kvasir.elements" $links.volumes | indent 8 }}
-        {{- with .Values.routers.credentialsSecret }}
-        - name: credentials
-          secret: {secretName: {{ . }}}
+        {{- if $keys }}
+        - name: keys
+          projected:
+            defaultMode: 0440
+            sources:
+              - secret: {name: {{ last $keys | quote }}, items: [{key: credentials, path: credentials}]}
+              {{- range initial $keys }}
+              - secret: {name: {{ quote . }}, items: [{key: credentials, path: generated}]}
+              {{- end }}
         {{- end }}
 {{- with .Values.routers.autoscaling }}
 {{- if .enabled }}
@@ -116,10 +134,12 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: {{ $.Release.Name }}
+  {{- /* If the API server rejects guarded workloads, the ingress of the running routers must stay as it is. */}}
+  name: {{ $.Release.Name }}{{ if $security.guarded }}-https{{ end }}
   labels:
     {{- include "kvasir.labels" $part | nindent 4 }}
-  {{- with .annotations }}
+  {{- $protocol := eq $security.clientMode "require" | ternary (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") dict }}
+  {{- with merge (dict) (.annotations | default dict) $protocol }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -1,4 +1,7 @@
 {{- range $name, $trigger := .Values.triggers }}
+{{- if and (include "kvasir.security" $ | fromJson).localKey (not $trigger.credentialsSecret) }}
+  {{- fail (printf "triggers.%[1]s.credentialsSecret is missing: name a secret with the output of `kvasir user add %[1]s --allow stream-consumer --table %[2]s`. The trigger waits until that secret exists." $name $trigger.table) }}
+{{- end }}
 {{- $resources := dict "requests" (dict "cpu" "100m" "memory" "512Mi") "limits" (dict "memory" "512Mi") }}
 {{- $values := set (merge (dict) $trigger) "resources" ($trigger.resources | default $resources) }}
 {{- $part := dict "root" $ "part" (print "trigger-" $name) "http" 7490 "values" $values "ready" "/healthz" "credentials" $trigger.credentialsSecret }}
@@ -12,8 +15,7 @@ metadata:
 spec:
   replicas: {{ hasKey $trigger "replicas" | ternary $trigger.replicas 1 }}
   selector:
-    matchLabels:
-      {{- include "kvasir.selector" $part | nindent 6 }}
+    {{- include "kvasir.workloadSelector" $part | nindent 4 }}
   template:
     metadata:
       {{- include "kvasir.podMetadata" $part | nindent 6 }}

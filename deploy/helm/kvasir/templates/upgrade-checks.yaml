@@ -6,6 +6,8 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
 {{- $namespace := .Release.Namespace }}
 {{- $nodeName := include "kvasir.name" (dict "root" $ "part" "node") }}
 {{- $controlPlaneName := include "kvasir.name" (dict "root" $ "part" "control-plane") }}
+{{- $security := include "kvasir.security" . | fromJson }}
+{{- include "kvasir.checkSecurity" . }}
 
 {{- /* What is deployed. The services of pods count too: a StatefulSet may be scaled to 0, or deleted to enlarge its disks. */}}
 {{- $pods := dict $nodeName 0 $controlPlaneName 0 }}
@@ -51,39 +53,11 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
 {{- end }}
 
 {{- $rank := dict "off" 0 "accept" 1 "prefer" 2 "require" 3 }}
-{{- $tlsMode := (include "kvasir.security" . | fromJson).mode }}
+{{- $tlsMode := $security.mode }}
 {{- range $tlsModes }}
   {{- $distance := sub (get $rank $tlsMode) (get $rank .) }}
   {{- if or (gt $distance 1) (lt $distance -1) }}
     {{- fail (printf "tls.mode cannot go from %s to %s: restarted servers could not communicate with the others. Move one step along off, accept, prefer, require with each upgrade, and wait until all pods are replaced." . $tlsMode) }}
-  {{- end }}
-{{- end }}
-
-{{- if and .Values.clusterConfig (not (include "kvasir.security" . | fromJson).users) }}
-  {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}
-    {{- $args := (first .spec.template.spec.containers).args }}
-    {{- if and (has "--users=/run/kvasir/users/users.json" $args) (not (has "--cluster-config=true" $args)) }}
-      {{- fail "The cluster would have no users. Keep users.secret in the upgrade that sets clusterConfig, run `kvasir user import`, and drop it afterwards." }}
-    {{- end }}
-  {{- end }}
-{{- end }}
-
-{{- /* An upgrade without the previous values resets them. */}}
-{{- if not (or (include "kvasir.security" . | fromJson).authenticates .Values.allowRemovingAuthentication) }}
-  {{- with lookup "apps/v1" "Deployment" $namespace (include "kvasir.name" (dict "root" $ "part" "router")) }}
-    {{- range (first .spec.template.spec.containers).args }}
-      {{- $dropped := "" }}
-      {{- if hasPrefix "--users=" . }}
-        {{- $dropped = "users.secret" }}
-      {{- else if eq "--cluster-config=true" . }}
-        {{- $dropped = "clusterConfig" }}
-      {{- else if and (hasPrefix "--dynamodb-credentials=" .) (not $.Values.routers.credentialsSecret) }}
-        {{- $dropped = "routers.credentialsSecret" }}
-      {{- end }}
-      {{- if $dropped }}
-        {{- fail (printf "%s cannot be dropped: that lets every caller read and change all data. Keep it, for example with --reuse-values, or set allowRemovingAuthentication=true." $dropped) }}
-      {{- end }}
-    {{- end }}
   {{- end }}
 {{- end }}
 
@@ -119,7 +93,6 @@ Only upgrades query the cluster. In a client-side dry run `lookup` finds no obje
   {{- if $undrained }}
     {{- fail (printf "nodes.replicas cannot go from %d to %d yet: that terminates %s, which may hold data. %s." $nodes $replicas (join ", " $undrained) (printf $steps $kvasir $replicas (join "," $removed))) }}
   {{- end }}
-  {{- $security := include "kvasir.security" . | fromJson }}
   {{- if and $security.authenticates (not $security.command) }}
     {{- fail "Draining nodes needs an administrator's credentials: set users.commandSecret." }}
   {{- end }}

@@ -13,11 +13,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The Helm chart, for the release `kv` in the namespace `data`.
 record Chart(Helm helm) {
     static final String RELEASE = "kv";
     static final String NAMESPACE = "data";
+    static final Path DIRECTORY = Repository.ROOT.resolve("deploy/helm/kvasir");
+
+    static Chart copiedTo(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(DIRECTORY)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = directory.resolve(DIRECTORY.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
+        }
+        return in(directory);
+    }
 
     /// @param directory a copy of the chart, which is modified because this library renders for
     ///   Kubernetes 1.20 and omits hooks

@@ -7,17 +7,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kvasir.certificates.CertificateAuthority;
 import io.kvasir.certificates.IssuedCertificate;
 import io.kvasir.cli.Kvasir;
+import io.kvasir.cli.kubernetes.ReleaseSecrets;
+import io.kvasir.cli.kubernetes.SecretStore;
 import io.kvasir.cli.terminal.Screen;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The secrets of a secured release, as cert-manager and a reader of the chart's README create
-/// them.
+/// The secrets of a secured release, as the chart's job, cert-manager and a reader of the chart's
+/// README create them.
 final class ChartSecrets {
     static final String VALUES =
             """
@@ -33,6 +36,10 @@ final class ChartSecrets {
         CertificateAuthority authority = CertificateAuthority.create(directory);
         for (JsonNode object : objects) {
             JsonNode spec = object.path("spec");
+            JsonNode arguments = spec.at("/template/spec/containers/0/args");
+            if (arguments.path(1).asText().equals("secrets")) {
+                generate(arguments, secrets);
+            }
             if (spec.has("dnsNames")) {
                 String name = spec.get("secretName").asText();
                 List<String> hosts =
@@ -48,7 +55,40 @@ final class ChartSecrets {
                 secrets.put(name + "/ca.crt", Repository.text(issued.authority()));
             }
         }
-        Path users = directory.resolve("users.json");
+        if (objects.toString().contains("users.json")) {
+            addUsers(directory.resolve("users.json"), secrets);
+        }
+        return secrets;
+    }
+
+    /// Does what the job with these arguments does in an empty namespace.
+    private static void generate(JsonNode arguments, Map<String, String> secrets) {
+        ReleaseSecrets job =
+                new ReleaseSecrets(
+                        new SecretStore() {
+                            @Override
+                            public Secret read(String name) {
+                                return Secret.ABSENT;
+                            }
+
+                            @Override
+                            public boolean write(String name, Secret secret) {
+                                String prefix =
+                                        arguments.get(2).asText() + "-generated-" + name + "/";
+                                secret.data()
+                                        .forEach((key, value) -> secrets.put(prefix + key, value));
+                                return true;
+                            }
+                        });
+        job.ensureKeys();
+        job.ensureCertificates(hosts(arguments.get(3)), hosts(arguments.get(4)), Instant.now());
+    }
+
+    private static List<String> hosts(JsonNode option) {
+        return List.of(option.asText().replaceFirst(".*=", "").split(",", -1));
+    }
+
+    private static void addUsers(Path users, Map<String, String> secrets) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Screen screen = Screen.plain(new PrintStream(out, true, UTF_8), System.err);
         assertThat(Kvasir.run(screen, "user", "add", "admin", "--file=" + users, "--allow=admin"))
@@ -58,6 +98,5 @@ final class ChartSecrets {
                 .lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> secrets.put("admin/" + pair[0], pair[1]));
-        return secrets;
     }
 }

@@ -26,18 +26,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests of the rendered chart, for errors that Kubernetes or Kvasir's servers would otherwise
 /// report only in a cluster.
 class ChartTest {
-    private static final Path CHART_DIRECTORY = Repository.ROOT.resolve("deploy/helm/kvasir");
+    private static final Path CHART_DIRECTORY = Chart.DIRECTORY;
     private static final Map<String, Function<Settings, Object>> SERVERS =
             Map.of(
                     "control-plane",
@@ -63,14 +61,7 @@ class ChartTest {
 
     @BeforeAll
     static void prepare() throws IOException {
-        try (Stream<Path> files = Files.walk(CHART_DIRECTORY)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = directory.resolve(CHART_DIRECTORY.relativize(file));
-                Files.createDirectories(copy.getParent());
-                Files.copy(file, copy);
-            }
-        }
-        chart = Chart.in(directory);
+        chart = Chart.copiedTo(directory);
         objects =
                 chart.objects(
                         Repository.ROOT.resolve("deploy/src/test/resources/every-choice.yaml"));
@@ -110,7 +101,10 @@ class ChartTest {
                 .allMatch(pod ->
                         pod.contains("--cluster-config=true") && !pod.contains("users.json"));
         assertThat(pods).filteredOn(pod -> pod.contains("serviceAccountToken")).hasSize(1);
-        Files.writeString(file, values.replace("require", "prefer"));
+        Files.writeString(
+                file,
+                values.replace("require", "prefer")
+                        .replace("{clusterC", "{insecure: true, clusterC"));
         assertThatThrownBy(() -> chart.objects(file)).hasMessageContaining("tls.mode=require");
     }
 
@@ -226,9 +220,14 @@ class ChartTest {
         "routers.service.type, Loadbalancer, routers.service.type",
         "triggers.mails.table, Orders, url",
         "tls.mode, required, tls.mode",
-        "tls.mode, require, tls.memberSecret",
-        "tls.clientMode, require, tls.routerSecret",
-        "users.commandSecret, admin, only over TLS",
+        "tls.routerSecret, mine, tls.memberSecret",
+        "tls.memberSecret, mine, tls.routerSecret",
+        "tls.mode, off, insecure=true",
+        "tls.mode, prefer, tls.mode is prefer",
+        "tls.clientMode, accept, tls.clientMode is accept",
+        "tls.httpMode, off, tls.httpMode is off",
+        "clusterConfig, false, insecure=true",
+        "tls.routerHosts[0], db:8000, routerHosts",
         "nodes.replicas, 2, replication-factor",
         "archives[0].name, main, needs either location",
         "archives[0].location, file:/tmp, location",
@@ -308,7 +307,7 @@ class ChartTest {
     }
 
     @Test
-    void onlyTheNamespaceAndMonitoringReachTheConsole() throws IOException {
+    void onlyTheNamespaceAndMonitoringReachTheConsoleAndMetrics() throws IOException {
         Path values =
                 Files.writeString(
                         directory.resolve("monitored.yaml"),
@@ -316,10 +315,7 @@ class ChartTest {
 
         assertThat(chart.objects(values))
                 .filteredOn(each -> each.get("kind").asText().equals("NetworkPolicy"))
-                .filteredOn(each ->
-                        !each.at("/spec/podSelector")
-                                .toString()
-                                .matches(".*(router|NotIn.*control-plane).*"))
+                .filteredOn(each -> !each.at("/spec/podSelector").toString().contains("router"))
                 .singleElement()
                 .satisfies(policy -> {
                     assertThat(policy.at("/spec/ingress"))
@@ -343,13 +339,6 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{}", "tls: {mode: off}", "{tls: null, users: null}"})
-    void securityIsOffUntilConfigured(String values) throws IOException {
-        assertThat(render(values).toString())
-                .doesNotContainIgnoringCase("tls", "https", "secret", "--users");
-    }
-
-    @ParameterizedTest
     @CsvSource({
         "mode: accept, accept, accept, accept",
         "mode: prefer, prefer, accept, accept",
@@ -361,7 +350,11 @@ class ChartTest {
             throws IOException {
         JsonNode router =
                 workload(
-                        render("tls: {memberSecret: m, routerSecret: r, " + given + "}"), "router");
+                        render(
+                                "{insecure: true, tls: {memberSecret: m, routerSecret: r, "
+                                        + given
+                                        + "}}"),
+                        "router");
         assertThat(flags(router))
                 .containsEntry("tls", tls)
                 .containsEntry("client-tls", client)

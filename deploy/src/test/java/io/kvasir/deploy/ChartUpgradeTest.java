@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `helm upgrade` of a release with five nodes and three control planes.
 class ChartUpgradeTest {
+    private static final String OWN = "memberSecret: m, routerSecret: r";
+
     private final Helm helm = new Helm(Repository.ROOT.resolve("deploy/helm/kvasir"));
 
     @TempDir private Path directory;
@@ -23,7 +25,15 @@ class ChartUpgradeTest {
     private Path kubeConfig;
 
     @BeforeEach
-    void install() throws IOException {
+    void installWithDefaults() throws IOException {
+        install("");
+    }
+
+    /// Replaces the release with one that has five nodes and these further values.
+    private void install(String values) throws IOException {
+        if (kubernetes != null) {
+            kubernetes.close();
+        }
         kubernetes = new FakeKubernetes();
         kubeConfig = Files.writeString(directory.resolve("kubeconfig"), kubernetes.kubeConfig());
         helm.install()
@@ -31,8 +41,12 @@ class ChartUpgradeTest {
                 .withName(Chart.RELEASE)
                 .withNamespace(Chart.NAMESPACE)
                 .disableOpenApiValidation()
-                .set("nodes.replicas", 5)
+                .withValuesFile(Files.writeString(directory.resolve("first.yaml"), five(values)))
                 .call();
+    }
+
+    private static String five(String values) {
+        return "{nodes: {replicas: 5}, " + values + "}";
     }
 
     @AfterEach
@@ -110,37 +124,80 @@ class ChartUpgradeTest {
 
     @Test
     void rejectsSkippedTlsModes() throws IOException {
-        String values = "{nodes: {replicas: 5}, tls: {memberSecret: m, routerSecret: r, mode: ";
-        assertAccepted(values + "accept}}");
-        assertRejected(values + "prefer}}", "tls.mode cannot go from off to prefer");
+        install("insecure: true");
+        assertAccepted(five("insecure: true, tls: {mode: accept}"));
+        assertRejected(five("insecure: true, tls: {mode: prefer}"), "cannot go from off to prefer");
 
-        kubernetes.addArgument("kv-node", "--tls=prefer");
-        kubernetes.addArgument("kv-control-plane", "--tls=prefer");
-        assertAccepted(values + "require}}");
-        assertAccepted(values + "accept}}");
-        assertRejected("nodes: {replicas: 5}", "tls.mode cannot go from prefer to off");
+        install("insecure: true, tls: {mode: prefer}");
+        assertAccepted(five("insecure: true, tls: {mode: require}"));
+        assertAccepted(five("insecure: true, tls: {mode: accept}"));
+        assertRejected(five("insecure: true"), "tls.mode cannot go from prefer to off");
+    }
+
+    @Test
+    void anOpenReleaseNeedsInsecureUntilItsLastStep() throws IOException {
+        String remedy = "Upgrade it with insecure=true";
+        install("insecure: true");
+        assertRejected(five(""), remedy);
+        assertAccepted(five("insecure: true"));
+
+        String withoutUsers = "tls: {mode: require, " + OWN + "}";
+        install("insecure: true, " + withoutUsers);
+        assertRejected(five(withoutUsers), remedy);
+        assertRejected(five("clusterConfig: true, " + withoutUsers), "first user");
+        assertAccepted(five("users: {secret: users}, " + withoutUsers));
+        kubernetes.removeRouterVariables();
+        assertRejected(five("users: {secret: users}, " + withoutUsers), remedy);
+        assertAccepted(five("insecure: true, " + withoutUsers));
+
+        install("insecure: true, tls: {mode: prefer}");
+        assertRejected(five(""), remedy);
+        assertAccepted(five("clusterConfig: true"));
     }
 
     @Test
     void turnsAuthenticationOffOnlyIfAsked() throws IOException {
-        kubernetes.addRouterArgument("--dynamodb-credentials=/etc/kvasir/credentials");
-        assertRejected("nodes: {replicas: 5}", "routers.credentialsSecret cannot be dropped");
-        assertAccepted("{nodes: {replicas: 5}, routers: {credentialsSecret: keys}}");
+        String open = "insecure: true, ";
+        install(open + "routers: {credentialsSecret: keys}");
+        assertRejected(five(open), "routers.credentialsSecret cannot be dropped");
+        assertAccepted(five(open + "routers: {credentialsSecret: keys}"));
 
-        kubernetes.addRouterArgument("--users=/run/kvasir/users/users.json");
+        install(open + "users: {secret: users}");
         assertRejected(
-                "{nodes: {replicas: 5}, routers: {credentialsSecret: keys}}",
+                five(open + "routers: {credentialsSecret: keys}"),
                 "users.secret cannot be dropped");
-        assertAccepted("{nodes: {replicas: 5}, users: {secret: users}}");
-        assertAccepted("{nodes: {replicas: 5}, allowRemovingAuthentication: true}");
+        assertAccepted(five(open + "users: {secret: users}"));
+        assertAccepted(five(open + "allowRemovingAuthentication: true"));
+    }
 
-        String held =
-                "{nodes: {replicas: 5}, clusterConfig: true, tls: {mode: require, memberSecret: m, routerSecret: r}}";
-        kubernetes.addArgument("kv-node", "--tls=require");
-        kubernetes.addArgument("kv-control-plane", "--tls=require");
-        assertRejected(held, "kvasir user import");
+    @Test
+    void insecureAloneTakesNothingFromADefaultRelease() throws IOException {
+        assertAccepted(five("insecure: true"));
+        assertRejected(five("insecure: true, clusterConfig: false"), "cannot be dropped");
+        assertRejected(five("users: {secret: users}"), "Set clusterConfig=true");
+    }
+
+    @Test
+    void keepsAReleasesOwnUsersAndCertificates() throws IOException {
+        String tls = "tls: {mode: require, " + OWN + "}, ";
+        String users = "users: {secret: users}, ";
+        install(tls + users);
+        assertAccepted(five(tls + users));
+        assertRejected(five(users), "would get generated certificates");
+        assertRejected(five(tls), "kvasir user import");
+        assertRejected(five(tls + "clusterConfig: true"), "kvasir user import");
+        assertAccepted(five(tls + users + "clusterConfig: true"));
+
         kubernetes.addRouterArgument("--cluster-config=true");
-        assertAccepted(held);
+        assertAccepted(five(tls + "clusterConfig: true"));
+    }
+
+    @Test
+    void replacesGeneratedCertificatesOnlyAfterBothAuthoritiesAreTrusted() throws IOException {
+        String own = five("tls: {authoritySecret: both, " + OWN + "}");
+        assertRejected(own, "trust only the generated authority");
+        install("tls: {authoritySecret: both}");
+        assertAccepted(own);
     }
 
     @Test

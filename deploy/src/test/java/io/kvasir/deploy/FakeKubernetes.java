@@ -21,7 +21,9 @@ final class FakeKubernetes implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Map<String, List<String>> KINDS =
             Map.of(
-                    "v1", List.of("Service", "Secret", "Pod"),
+                    "v1", List.of("Service", "Secret", "Pod", "ServiceAccount"),
+                    "batch/v1", List.of("Job", "CronJob"),
+                    "rbac.authorization.k8s.io/v1", List.of("Role", "RoleBinding"),
                     "apps/v1", List.of("StatefulSet", "Deployment"),
                     "policy/v1", List.of("PodDisruptionBudget"),
                     "networking.k8s.io/v1", List.of("NetworkPolicy"));
@@ -76,6 +78,13 @@ final class FakeKubernetes implements AutoCloseable {
 
     void addRouterArgument(String argument) {
         addArgument("Deployment", Chart.RELEASE + "-router", argument);
+    }
+
+    /// Makes the routers look like those of 0.6.0, which had no `KVASIR_INSECURE`.
+    void removeRouterVariables() {
+        objects.get(collection("apps/v1", "Deployment") + "/" + Chart.RELEASE + "-router")
+                .withArray(JsonPointer.compile("/spec/template/spec/containers/0/env"))
+                .removeAll();
     }
 
     private void addArgument(String kind, String name, String argument) {

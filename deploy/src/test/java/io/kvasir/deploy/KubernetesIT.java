@@ -174,6 +174,46 @@ class KubernetesIT {
                 "3 3 1 2");
     }
 
+    private Programs.Started apply(String values) {
+        kubernetes
+                .run(
+                        "helm template "
+                                + release
+                                + " \"$1\" --kube-version 1.34.0 --skip-tests --output-dir "
+                                + release
+                                + " --set '"
+                                + values
+                                + "'")
+                .succeeds();
+        return kubernetes.run("kubectl apply --recursive -f " + release);
+    }
+
+    @Test
+    void rejectsDefaultsThatAreAppliedToAnOpenRelease() {
+        release = "open";
+        String workloads =
+                "sts/open-node sts/open-control-plane deploy/open-router deploy/open-trigger-t";
+        String trigger = "triggers.t.table=Orders,triggers.t.url=http://t";
+        apply(trigger + ",insecure=true").succeeds();
+
+        trigger += ",triggers.t.credentialsSecret=t";
+        assertThat(apply(trigger).fails()).contains("see-values-insecure");
+        assertThat(kubernetes.get(workloads, ".items[*].metadata.generation")).isEqualTo("1 1 1 1");
+        apply(trigger + ",upgradeGuard=false").succeeds();
+    }
+
+    @Test
+    void anUpgradeKeepsTheSelectorsOfItsRelease() {
+        install("steps", "insecure=true,tls.mode=require");
+        assertThat(upgrade("insecure=false,clusterConfig=true").succeeds())
+                .contains("steps-generated-admin");
+
+        install("own", "routers.replicas=1");
+        upgrade("insecure=true,tls.httpMode=accept").succeeds();
+        assertThat(kubernetes.get("sts own-node", ".spec.template.spec.containers[0].args"))
+                .contains("--tls=require", "--http-tls=accept", "--cluster-config=true");
+    }
+
     @Test
     void autoscalingKeepsTheRunningRouters() {
         install("auto", "routers.replicas=4");
