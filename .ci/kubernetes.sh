@@ -43,7 +43,7 @@ start_control_plane() {
   local token
   token=$(openssl rand -hex 16)
   echo "$token,admin,admin,system:masters" >tokens
-  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=api -addext "subjectAltName=IP:$machine" -keyout api.key -out api.crt 2>/dev/null
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=api -addext "subjectAltName=IP:$machine,IP:10.96.0.1" -keyout api.key -out api.crt 2>/dev/null
   export KUBECONFIG=$PWD/kubeconfig
   cat >kubeconfig <<END
 apiVersion: v1
@@ -57,9 +57,10 @@ END
   daemon kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address=$machine --cert-dir=/run/kubernetes \
     --tls-cert-file=api.crt --tls-private-key-file=api.key --token-auth-file=tokens --service-cluster-ip-range=10.96.0.0/24 \
     --service-account-key-file=api.crt --service-account-signing-key-file=api.key --service-account-issuer=https://$machine:6443 \
-    --kubelet-preferred-address-types=InternalIP
+    --kubelet-preferred-address-types=InternalIP --authorization-mode=RBAC
   await 120 kubectl get --raw /readyz
-  daemon kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --flex-volume-plugin-dir=/run/plugins
+  daemon kube-controller-manager --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --flex-volume-plugin-dir=/run/plugins \
+    --root-ca-file=api.crt
   daemon kube-scheduler --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false
   kubectl create namespace $namespace
   kubectl label namespace $namespace pod-security.kubernetes.io/enforce=restricted
@@ -96,6 +97,8 @@ clusterDNS: [$machine]
 clusterDomain: cluster.local
 resolvConf: ""
 protectKernelDefaults: true
+# Updates the secrets in pods sooner.
+syncFrequency: 15s
 failSwapOn: false
 failCgroupV1: false
 volumePluginDir: /run/plugins

@@ -1,8 +1,5 @@
-# The values of .ci/try-chart: a secured release whose pods all fit on one machine with two cores.
+# The values of .ci/try-chart: a release whose pods all fit on one machine with two cores.
 image: {pullPolicy: Never}
-tls: {mode: require, memberSecret: kvasir-member, routerSecret: kvasir-router, authoritySecret: kvasir-authority}
-users: {secret: kvasir-users, commandSecret: kvasir-admin}
-archives: [{name: backups, claim: archive, keySecret: kvasir-archive-key}]
 admissionPolicy: {enabled: true}
 controlPlane:
   resources: {requests: {cpu: 100m}}
