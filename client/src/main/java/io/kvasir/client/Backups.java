@@ -108,9 +108,12 @@ public final class Backups {
 
     /// Deletes a backup, or cancels its creation.
     public Backup delete(String id) {
-        return calls.call(
-                BackupsGrpc.getDeleteBackupMethod(),
-                DeleteBackupRequest.newBuilder().setId(id).build());
+        return delete(DeleteBackupRequest.newBuilder().setId(id).build());
+    }
+
+    /// Like [#delete(String)], and can also delete a backup of another cluster.
+    public Backup delete(DeleteBackupRequest request) {
+        return calls.call(BackupsGrpc.getDeleteBackupMethod(), request);
     }
 
     /// Returns the state of the cluster's backup schedule, and the age of its newest backups.

@@ -13,6 +13,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.CreateBackupRequest;
+import io.kvasir.proto.v1.DeleteBackupRequest;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
 import io.kvasir.proto.v1.ListRecoverableTablesResponse;
@@ -240,6 +241,10 @@ public final class BackupCommand {
             @Mixin Connection connection,
             @Mixin Output output,
             @Mixin Confirmation confirmation,
+            @Option(
+                            names = "--of-other-cluster",
+                            description = "Delete them even if another cluster took them.")
+                    boolean ofOtherCluster,
             @Parameters(arity = "1..*", paramLabel = "BACKUP", description = BackupNames.FORMS)
                     List<String> names)
             throws IOException {
@@ -253,7 +258,8 @@ public final class BackupCommand {
             if (!confirmation.isGiven(screen, "Delete backup " + String.join(", ", ids) + "?")) {
                 return 1;
             }
-            ids.forEach(id -> deleted.add(client.backups().delete(id)));
+            var request = DeleteBackupRequest.newBuilder().setOfOtherCluster(ofOtherCluster);
+            ids.forEach(id -> deleted.add(client.backups().delete(request.setId(id).build())));
         } finally {
             new BackupPrinter(screen, output).backups(deleted);
         }

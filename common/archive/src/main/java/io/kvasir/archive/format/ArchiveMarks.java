@@ -93,6 +93,14 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
         }
     }
 
+    /// Returns the marks of each cluster that has written to an archive.
+    public static List<ArchiveMarks> all(BackupStore archive) {
+        return archive.directories(MapCopies.ROOT).stream()
+                .filter(name -> name.matches("[0-9a-f]{16}"))
+                .map(name -> new ArchiveMarks(archive, HexFormat.fromHexDigitsToLong(name)))
+                .toList();
+    }
+
     /// Such as `maps/0123456789abcdef/`.
     public String directory() {
         return MapCopies.directory(cluster);
@@ -200,6 +208,15 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
     /// Like [#readSetup], but accepts only the store's first key.
     public ArchivedSetup readCurrentSetup() {
         return archive.getCurrent(directory() + SETUP, ArchivedSetup.parser());
+    }
+
+    /// Like [#readCurrentSetup], but empty if the setup is corrupt or may be forged.
+    public Optional<ArchivedSetup> findCurrentSetup() {
+        try {
+            return Optional.of(readCurrentSetup());
+        } catch (CorruptArchiveException _) {
+            return Optional.empty();
+        }
     }
 
     /// Returns why a rebuild would reject the cluster's newest map or users.

@@ -3,12 +3,15 @@ package io.kvasir.archive.format;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
+import io.kvasir.archive.store.NoSuchBucketException;
 import io.kvasir.proto.internal.v1.SealPage;
+import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The encrypted list of the hashes of the objects that an archive had before it had a key.
 ///
@@ -43,6 +46,27 @@ public final class Seal {
 
     Seal(BackupStore archive) {
         this.archive = archive;
+    }
+
+    /// Whether an archive has backups or recovery data, and no cluster encrypts there. Otherwise a
+    /// router without a key may only have been given none by mistake.
+    public static boolean hasBackupsAndNoKey(BackupStore archive) {
+        try {
+            return Stream.of("backups/", "recovery/")
+                            .anyMatch(directory -> !archive.listFirst(directory, 1).isEmpty())
+                    && ArchiveMarks.all(archive).stream().noneMatch(Seal::hasKey);
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof NoSuchBucketException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /// A writer of the archive can delete a claim unnoticed, but a rebuild needs the setup.
+    private static boolean hasKey(ArchiveMarks marks) {
+        ArchiveMarks.Listing listing = marks.list();
+        return listing.hasSetup() || marks.missingKey(listing).isPresent();
     }
 
     /// Adds a page with the next objects to a seal. Safe to repeat.

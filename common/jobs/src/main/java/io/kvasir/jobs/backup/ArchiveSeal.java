@@ -1,6 +1,7 @@
 package io.kvasir.jobs.backup;
 
 import com.google.common.hash.Hashing;
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.format.PlainObjects;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -28,12 +30,17 @@ import java.util.function.LongSupplier;
 /// The archive cannot say when to seal: a writer could delete the seal and every encrypted object,
 /// and so have its own objects sealed. The job table says it, for each location and name:
 ///
-/// - `UNKNOWN`: this cluster has written nothing there without a key, or only under release 0.6.0.
-///   Routers with a key accept only sealed objects. Only an operator starts the job.
-/// - `PLAIN`: it has written without a key. The first router that has one starts the job.
+/// - `UNKNOWN`: this cluster has not used it without a key, or only under release 0.6.0. Routers
+///   with a key accept only sealed objects. Only an operator starts the job.
+/// - `PLAIN`: a router without a key has written to it, or has found backups there. The first
+///   router that has a key starts the job.
 /// - `SEALING`: routers without a key fail their writes. The job waits until they have noticed
 ///   that, and then lists the archive.
-/// - `SEALED`: routers accept only sealed objects. Only an operator starts the job again.
+/// - `SEALED`: routers accept only sealed objects. Only an operator starts the job again. If the
+///   key is given up, and its claim is deleted, the archive becomes `PLAIN` again.
+///
+/// A location that is first used with a key is `PLAIN` only if it has the identity of a `PLAIN`
+/// archive of the same name, and so was copied from that one. This is decided once.
 ///
 /// While `PLAIN` and `SEALING`, all objects are accepted, as they were before the key. Invariant:
 /// every write without a key that has succeeded is sealed, because it is checked again afterwards.
@@ -50,13 +57,30 @@ final class ArchiveSeal implements PlainObjects {
 
     private final String archive;
     private final String id;
+    private final BackupStore store;
+    private final LongSupplier cluster;
     private final Jobs jobs;
     private final boolean isWaived;
     private final LongSupplier nanoTime;
     private volatile Optional<Read> cached = Optional.empty();
+    private volatile boolean isMoveDecided;
+    private volatile boolean hasWritten;
 
+    /// Whether the cluster had the level of seals when [#poll] last looked for backups.
+    private Optional<Boolean> searchedWithSeals = Optional.empty();
+
+    /// @param store the archive with this router's keys
+    /// @param cluster 0 while it is unknown
     /// @param isWaived whether an operator has accepted all unencrypted objects for now
-    ArchiveSeal(Archive archive, Jobs jobs, boolean isWaived, LongSupplier nanoTime) {
+    ArchiveSeal(
+            Archive archive,
+            BackupStore store,
+            LongSupplier cluster,
+            Jobs jobs,
+            boolean isWaived,
+            LongSupplier nanoTime) {
+        this.store = store;
+        this.cluster = cluster;
         this.archive = archive.name();
         this.id =
                 Hashing.sha256().hashString(archive.store().toString(), StandardCharsets.UTF_8)
@@ -87,7 +111,7 @@ final class ArchiveSeal implements PlainObjects {
 
     @Override
     public boolean acceptsUnsealed() {
-        return isWaived || isOpen(state());
+        return isWaived || isOpen(keyedState());
     }
 
     /// Like [#acceptsUnsealed], as of the last read of the job table.
@@ -106,27 +130,98 @@ final class ArchiveSeal implements PlainObjects {
         if (name.startsWith(MapCopies.ROOT)) {
             return;
         }
-        if (state().getStage() == Stage.UNKNOWN) {
-            recordPlain();
-        }
-        SealState state = state();
-        if (state.getStage() != Stage.PLAIN
-                && jobs.now().toEpochMilli() - state.getStartedAtMs() < WRITERS_FENCED.toMillis()) {
-            String message = "the archive " + archive + " now has a key, which this write lacks";
-            throw new UncheckedIOException(message, new IOException(message));
+        if (state().getStage() != Stage.PLAIN) {
+            ArchiveMarks.Listing marks = marks().list();
+            if (isFenced() || marks().missingKey(marks).isPresent()) {
+                String message =
+                        "the archive " + archive + " now has a key, which this write lacks";
+                throw new UncheckedIOException(message, new IOException(message));
+            }
+            recordPlain(marks);
+            checkWrite(name);
+        } else if (!hasWritten) {
+            // The archive may have got its identity only for this write.
+            if (state().getIdentity().isEmpty()) {
+                recordPlain(marks().list());
+            }
+            hasWritten = true;
         }
     }
 
-    private void recordPlain() {
-        jobs.record(KIND, id, SealState.newBuilder().setStage(Stage.PLAIN).build());
+    private boolean isFenced() {
+        return jobs.now().toEpochMilli() - state().getStartedAtMs() < WRITERS_FENCED.toMillis();
+    }
+
+    private ArchiveMarks marks() {
+        return new ArchiveMarks(store, cluster.getAsLong());
+    }
+
+    /// Replaces the record instead of updating it, which would make a job due that only routers
+    /// with a key can run.
+    private void recordPlain(ArchiveMarks.Listing marks) {
+        cached = Optional.empty();
+        boolean isRecorded =
+                state().getStage() == Stage.PLAIN && state().getIdentity().equals(marks.identity());
+        if (!isRecorded && !isFenced()) {
+            jobs.delete(KIND, id);
+        }
+        record(Stage.PLAIN, marks.identity());
+    }
+
+    private void record(Stage stage, String identity) {
+        jobs.record(KIND, id, SealState.newBuilder().setStage(stage).setIdentity(identity).build());
         cached = Optional.empty();
     }
 
-    /// Starts the job if it is due. Only for a router that has a key.
+    /// Returns the state after deciding whether a new location continues a `PLAIN` archive. A seal
+    /// at any location ends that for all of them, because their records stay.
+    private SealState keyedState() {
+        if (isMoveDecided || state().getStage() != Stage.UNKNOWN || cluster.getAsLong() == 0) {
+            return state();
+        }
+        List<SealState> others =
+                jobs.list(KIND, "").stream()
+                        .filter(job -> job.id().endsWith("/" + archive))
+                        .map(job -> job.state(SealState.parser()))
+                        .toList();
+        if (!others.isEmpty()) {
+            String identity = marks().list().identity();
+            List<Stage> stages =
+                    others.stream()
+                            .filter(other ->
+                                    !identity.isEmpty() && other.getIdentity().equals(identity))
+                            .map(SealState::getStage)
+                            .distinct()
+                            .toList();
+            record(stages.equals(List.of(Stage.PLAIN)) ? Stage.PLAIN : Stage.UNKNOWN, identity);
+        }
+        isMoveDecided = true;
+        return state();
+    }
+
+    /// With a key, starts the job if it is due. Called by one thread.
     void poll() {
-        if (state().getStage() == Stage.PLAIN && jobs.supports(Level.SEALED_ARCHIVES)) {
+        if (!store.isEncrypted()) {
+            noteBackups();
+        } else if (keyedState().getStage() == Stage.PLAIN && jobs.supports(Level.SEALED_ARCHIVES)) {
             begin(false);
         }
+    }
+
+    /// Records that the cluster trusts what it has not written itself, such as the backups of
+    /// release 0.6.0. It looks once, and again when no router of that release is left.
+    private void noteBackups() {
+        Optional<Boolean> hasSeals = Optional.of(jobs.supports(Level.SEALED_ARCHIVES));
+        if (searchedWithSeals.equals(hasSeals) || cluster.getAsLong() == 0) {
+            return;
+        }
+        if (Seal.hasBackupsAndNoKey(store)) {
+            if (isFenced()) {
+                return;
+            }
+            recordPlain(marks().list());
+        }
+        searchedWithSeals = hasSeals;
     }
 
     /// Starts the job on an operator's request, or as soon as the cluster's level allows it.
@@ -134,7 +229,7 @@ final class ArchiveSeal implements PlainObjects {
         if (jobs.supports(Level.SEALED_ARCHIVES)) {
             begin(true);
         } else {
-            recordPlain();
+            recordPlain(marks().list());
         }
     }
 
@@ -147,12 +242,14 @@ final class ArchiveSeal implements PlainObjects {
         jobs.upsert(
                 KIND,
                 id,
-                begun.build(),
+                begun.setAwaitsWriters(!isRequested).build(),
                 job -> {
                     SealState state = job.state(SealState.parser());
                     boolean isPlain = state.getStage() == Stage.PLAIN;
-                    return isPlain || (isRequested && state.getStage() == Stage.SEALED)
-                            ? begun.setAwaitsWriters(isPlain).build()
+                    return isPlain || (isRequested && state.getStage() != Stage.SEALING)
+                            ? begun.setAwaitsWriters(isPlain)
+                                    .setIdentity(state.getIdentity())
+                                    .build()
                             // An update makes the job due at once, so its wait starts anew.
                             : state.toBuilder()
                                     .setAwaitsWriters(state.getStage() == Stage.SEALING)

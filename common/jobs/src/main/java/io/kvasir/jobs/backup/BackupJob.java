@@ -124,7 +124,7 @@ public final class BackupJob implements JobHandler {
         return Optional.empty();
     }
 
-    private static void commit(BackupJobState.Builder state, Lease lease, BackupCatalog catalog) {
+    private void commit(BackupJobState.Builder state, Lease lease, BackupCatalog catalog) {
         List<ArchiveFile> base = state.getScan().getFilesList();
         lease.check();
         catalog.commit(
@@ -136,6 +136,7 @@ public final class BackupJob implements JobHandler {
                                                 DataWriter.storedBytes(base)
                                                         + DataWriter.storedBytes(
                                                                 state.getUndoList())))
+                        .setCluster(context.tables().cluster())
                         .setVersion(state.getScan().getFrom())
                         .addAllBase(base)
                         .addAllUndo(state.getUndoList())

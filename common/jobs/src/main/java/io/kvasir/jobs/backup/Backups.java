@@ -270,9 +270,7 @@ public final class Backups implements AutoCloseable {
                 CHECK_PAUSE,
                 () -> open.checked().stream().skip(1).forEach(each -> each.poll(writer)));
         threads.repeat(
-                "seal archives that have got a key",
-                Duration.ofSeconds(2),
-                () -> open.seals().values().forEach(ArchiveSeal::poll));
+                "seal archives that have got a key", Duration.ofSeconds(2), () -> open.pollSeals());
         DefaultRecovery recovery = new DefaultRecovery(managed, context.random());
         threads.repeat(
                 "switch recovery on for new tables",
@@ -449,6 +447,9 @@ public final class Backups implements AutoCloseable {
                             Backup backup = onDemand.describe(request.getId());
                             requireOwn(backup.getArchive());
                             onDemand.requireKey(backup);
+                            if (!request.getOfOtherCluster()) {
+                                onDemand.requireOwn(backup, open.predecessor());
+                            }
                             if (restores.isReading(backup.getId())) {
                                 throw new RequestFailedException(
                                         ErrorCode.BACKUP_IN_USE,

@@ -88,6 +88,11 @@ record ClusterTables(ManagedTables managed, Supplier<ClusterMap> maps, JobClock 
     }
 
     @Override
+    public long cluster() {
+        return maps.get().cluster();
+    }
+
+    @Override
     public OptionalLong clockSkewMs() {
         return clock.skewMs();
     }

@@ -1,13 +1,18 @@
 package io.kvasir.jobs.backup;
 
 import io.grpc.Deadline;
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupCatalog;
+import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.CorruptArchiveException;
+import io.kvasir.archive.format.PlainObjects;
 import io.kvasir.jobs.Job;
 import io.kvasir.model.Versions;
+import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.BackupJobState;
+import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.routing.Caller;
 import java.io.UncheckedIOException;
@@ -194,6 +199,49 @@ public final class OnDemandBackups {
                                         .formatted(backup.getId(), key));
                     });
         }
+    }
+
+    /// Rejects the deletion of a backup that another cluster has put into a shared archive.
+    ///
+    /// @param predecessor the cluster from which this one was rebuilt, or 0
+    void requireOwn(Backup backup, long predecessor) {
+        if (context.jobs().get(BackupJob.KIND, backup.getId()).isPresent()) {
+            return;
+        }
+        // The other cluster may use the archive without a key.
+        possibleOwners(context.store(backup.getArchive()).with(PlainObjects.ALL), backup.getId())
+                .stream()
+                .filter(owner -> owner != context.tables().cluster() && owner != predecessor)
+                .findFirst()
+                .ifPresent(owner -> {
+                    throw new RequestFailedException(
+                            ErrorCode.PRECONDITION_FAILED,
+                            "backup %s may belong to cluster %s, which shares the archive; delete it there, or with `kvasir backup delete %1$s --of-other-cluster`"
+                                    .formatted(backup.getId(), new ClusterId(owner)));
+                });
+    }
+
+    /// Release 0.6.0 recorded no owner, so its backups may be any cluster's unless the table is
+    /// here.
+    private List<Long> possibleOwners(BackupStore store, String id) {
+        BackupManifest manifest;
+        try {
+            manifest =
+                    new BackupCatalog(store).find(id).orElse(BackupManifest.getDefaultInstance());
+        } catch (CorruptArchiveException uselessToAll) {
+            return List.of();
+        }
+        if (manifest.getCluster() != 0) {
+            return List.of(manifest.getCluster());
+        }
+        var table = manifest.getBackup().getTable();
+        return table.getName().isEmpty()
+                        || context.tables()
+                                .cached(table.getName())
+                                .filter(live -> live.id().equals(table.getId()))
+                                .isPresent()
+                ? List.of()
+                : ArchiveMarks.all(store).stream().map(ArchiveMarks::cluster).toList();
     }
 
     Backup delete(Backup backup, Caller caller) {

@@ -22,6 +22,7 @@ import io.kvasir.proto.v1.HealthReport;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 /// The archives that a router uses, with their keys. The first is the default.
 ///
 /// @param setup present if the first is that of `kvasir backup setup`
-/// @param seals of the encrypted archives, by name
+/// @param seals by name
 record OpenArchives(
         List<Archive> archives,
         List<CheckedArchive> checked,
@@ -74,10 +75,15 @@ record OpenArchives(
                                                     limited(archive.store(), held),
                                                     ArchiveKeys.of(keys))
                                             : BackupStore.of(archive);
-                            ArchiveSeal seal = seal(archive, setup.filter(_ -> isFirst), jobs);
-                            if (store.isEncrypted()) {
-                                seals.put(archive.name(), seal);
-                            }
+                            ArchiveSeal seal =
+                                    new ArchiveSeal(
+                                            archive,
+                                            store,
+                                            cluster,
+                                            jobs,
+                                            isFirst && isWaived(held),
+                                            System::nanoTime);
+                            seals.put(archive.name(), seal);
                             return new CheckedArchive(
                                     archive.name(),
                                     store.with(seal).with(readAhead(isBucket)),
@@ -102,12 +108,31 @@ record OpenArchives(
         return new ReadAhead(isBucket ? BUCKET_READS_MAX : DIRECTORY_READS_MAX);
     }
 
-    private static ArchiveSeal seal(Archive archive, Optional<BackupSetup> setup, Jobs jobs) {
-        BackupSetup.Rebuild rebuild = setup.orElse(BackupSetup.getDefaultInstance()).getRebuild();
-        boolean isWaived =
-                rebuild.getAcceptsUnencrypted()
-                        && rebuild.getStage() != BackupSetup.Rebuild.Stage.COMPLETE;
-        return new ArchiveSeal(archive, jobs, isWaived, System::nanoTime);
+    private static boolean isWaived(HeldBackupSetup held) {
+        BackupSetup.Rebuild rebuild = held.getActive().getRebuild();
+        return rebuild.getAcceptsUnencrypted()
+                && rebuild.getStage() != BackupSetup.Rebuild.Stage.COMPLETE;
+    }
+
+    /// Polls every seal, even if the store of one fails.
+    void pollSeals() {
+        RuntimeException failure = null;
+        for (ArchiveSeal seal : seals.values()) {
+            try {
+                seal.poll();
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private Stream<String> encrypted() {
+        return stores.entrySet().stream()
+                .filter(each -> each.getValue().isEncrypted())
+                .map(Map.Entry::getKey);
     }
 
     /// Runs a job of [ArchiveSeal#KIND].
@@ -118,11 +143,14 @@ record OpenArchives(
     }
 
     private Optional<String> sealedBy(Job job) {
-        return seals.keySet().stream().filter(name -> seal(name).owns(job)).findFirst();
+        return encrypted().filter(name -> seal(name).owns(job)).findFirst();
     }
 
     ArchiveSeal seal(String name) {
-        return Optional.ofNullable(seals.get(name))
+        return encrypted()
+                .filter(name::equals)
+                .findFirst()
+                .map(seals::get)
                 .orElseThrow(() ->
                         new InvalidArgumentException(
                                 "the archive " + name + " has no key, and so needs no seal"));
@@ -130,7 +158,7 @@ record OpenArchives(
 
     /// The warning of an encrypted archive that still accepts all unencrypted objects.
     Optional<HealthProblem> sealProblem() {
-        return seals.keySet().stream()
+        return encrypted()
                 .filter(name -> seal(name).acceptedUnsealed())
                 .findFirst()
                 .map(name ->
@@ -155,6 +183,14 @@ record OpenArchives(
         return setup.filter(held -> held.getRebuild().getIsCopy())
                 .filter(held -> archive.isEmpty() || archive.equals(held.getArchive()))
                 .isPresent();
+    }
+
+    /// The cluster that this one has replaced, or 0.
+    long predecessor() {
+        return setup.map(BackupSetup::getRebuild)
+                .filter(rebuild -> !rebuild.getIsCopy())
+                .map(BackupSetup.Rebuild::getSourceCluster)
+                .orElse(0L);
     }
 
     /// See [CheckedArchive#latest].

@@ -26,6 +26,11 @@ public interface SourceTables {
     /// Lets the deletion of a table with recovery proceed.
     void releaseDeleted(Table table, Caller caller);
 
+    /// The cluster's id; 0 while that is unknown.
+    default long cluster() {
+        return 0;
+    }
+
     /// How far this router's clock is ahead of the cluster time; empty while that is unknown.
     default OptionalLong clockSkewMs() {
         return OptionalLong.of(0);

@@ -4,36 +4,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.store.Archive;
 import io.kvasir.archive.store.MemoryObjectStore;
+import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.model.cluster.Level;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.SealStatus.State;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchiveSealTest {
     private static final ArchiveKeys KEYS = ArchiveKeys.of(List.of(ArchiveKeys.generate()));
 
-    private final MemoryObjectStore objects = new MemoryObjectStore();
+    private static final long CLUSTER = 7;
+
+    private MemoryObjectStore objects = new MemoryObjectStore();
+
     private long seconds = 1_800_000_000;
     private Level level = Level.OF_BUILD;
     private final Jobs jobs =
             new Jobs(new MemoryJobStore(), () -> Instant.ofEpochSecond(seconds), () -> level);
     private final BackupStore stranger = new BackupStore(objects, ArchiveKeys.NONE);
-    private final BackupStore keyless = stranger.with(router());
-    private final ArchiveSeal seal = router();
+    private final BackupStore keyless = stranger.with(router(ArchiveKeys.NONE));
+    private ArchiveSeal seal = router(KEYS);
 
-    private ArchiveSeal router() {
+    private ArchiveSeal router(ArchiveKeys keys) {
         return new ArchiveSeal(
                 new Archive("main", objects, Optional.empty()),
+                new BackupStore(objects, keys),
+                () -> CLUSTER,
                 jobs,
                 false,
                 () -> seconds * 1_000_000_000);
@@ -133,5 +144,101 @@ class ArchiveSealTest {
         work(2);
         assertThat(seal.describe().getState()).isEqualTo(State.SEALED);
         assertAccepted(2);
+    }
+
+    @Test
+    void sealsTheBackupsOfAnEarlierReleaseThatARouterWithoutAKeyHasFound() {
+        backUp(stranger, 1);
+        router(ArchiveKeys.NONE).poll();
+        work(9);
+        backUp(stranger, 2);
+
+        assertAccepted(1);
+        assertRejected(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aForgottenKeyFileSealsNothing(boolean isClaimed) {
+        ArchiveMarks lost = new ArchiveMarks(keyed(), CLUSTER + 1);
+        if (isClaimed) {
+            var _ = lost.claim(lost.list());
+        } else {
+            lost.writeSetup(ArchivedSetup.getDefaultInstance());
+        }
+        backUp(stranger, 1);
+        router(ArchiveKeys.NONE).poll();
+        work(9);
+
+        assertRejected(1);
+    }
+
+    @Test
+    void sealsAgainAfterAKeyWasGivenUp() {
+        backUp(keyless, 1);
+        work(9);
+        ArchiveMarks marks = new ArchiveMarks(keyed(), CLUSTER);
+        var _ = marks.claim(marks.list());
+        seconds += 3600;
+        assertThatThrownBy(() -> backUp(keyless, 2)).hasMessageContaining("now has a key");
+
+        objects.list("maps/").forEach(claim -> objects.delete(claim.key()));
+        backUp(keyless, 2);
+        work(9);
+        backUp(stranger, 3);
+
+        assertAccepted(2);
+        assertRejected(3);
+    }
+
+    /// Starts a router with the key at a new location, which has a copy of some objects.
+    private void move(String prefix) throws IOException {
+        MemoryObjectStore old = objects;
+        objects = new MemoryObjectStore();
+        for (var entry : old.list(prefix)) {
+            objects.put(entry.key(), old.get(entry.key(), 1 << 20));
+        }
+        seal = router(KEYS);
+    }
+
+    private void identifyAndBackUp() {
+        backUp(stranger, 0);
+        router(ArchiveKeys.NONE).poll();
+        ArchiveMarks marks = new ArchiveMarks(stranger, CLUSTER);
+        var _ = marks.identify(marks.list());
+        backUp(keyless, 1);
+    }
+
+    @Test
+    void sealsAnArchiveThatMovesAsItGetsItsKeyButNotAfterItsNextMove() throws IOException {
+        identifyAndBackUp();
+        move("");
+        assertAccepted(1);
+        work(9);
+        backUp(new BackupStore(objects, ArchiveKeys.NONE), 2);
+        assertRejected(2);
+
+        move("");
+        work(9);
+        assertAccepted(1);
+        assertRejected(2);
+    }
+
+    @Test
+    void anotherArchiveUnderTheSameNameIsSealedOnlyOnRequest() throws IOException {
+        identifyAndBackUp();
+        ObjectStore first = objects;
+        move("backups/");
+        work(9);
+        for (var mark : first.list("maps/")) {
+            objects.put(mark.key(), new byte[1]);
+        }
+        seal = router(KEYS);
+        work(9);
+        assertRejected(1);
+
+        seal.request();
+        work(9);
+        assertAccepted(1);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
+import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.format.Span;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.jobs.Jobs;
@@ -16,6 +17,7 @@ import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ListBackupsRequest;
 import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
+import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.RecoveryStatus;
 import io.kvasir.proto.v1.Table;
 import io.kvasir.routing.map.ClusterMap;
@@ -174,5 +176,30 @@ class LargeArchiveTest {
             request.setExclusiveStartId(page.getLastEvaluatedId());
         } while (!request.getExclusiveStartId().isEmpty());
         return found;
+    }
+
+    @Test
+    void aBackupOfAnotherClusterIsProtectedUnlessThisOneHasReplacedIt() {
+        BackupStore plain = context.store("main");
+        BackupManifest.Builder manifest = BackupManifest.newBuilder();
+        String foreign = BackupCatalog.newId(1, context.random());
+        manifest.getBackupBuilder()
+                .setId(foreign)
+                .getTableBuilder()
+                .setId("theirs")
+                .setName("Orders");
+        new BackupCatalog(plain).commit(manifest.setCluster(7).build());
+        String released = BackupCatalog.newId(2, context.random());
+        manifest.getBackupBuilder().setId(released);
+        new BackupCatalog(plain).commit(manifest.clearCluster().build());
+        OnDemandBackups backups = new OnDemandBackups(context);
+        backups.requireOwn(backups.describe(released), 8);
+        MapCopies.write(plain, 0, MapUpdate.newBuilder().setCluster(7).build());
+
+        for (String id : List.of(foreign, released)) {
+            assertThatThrownBy(() -> backups.requireOwn(backups.describe(id), 8))
+                    .hasMessageContainingAll("cluster 0000000000000007", "--of-other-cluster");
+            backups.requireOwn(backups.describe(id), 7);
+        }
     }
 }
