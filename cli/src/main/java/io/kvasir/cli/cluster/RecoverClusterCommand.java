@@ -162,7 +162,11 @@ public final class RecoverClusterCommand implements Callable<Integer> {
                                         + all
                                         + "; choose one with --cluster");
             }
-            return MapCopies.newest(store, chosen.getFirst().value()).orElseThrow();
+            long id = chosen.getFirst().value();
+            return (store.isEncrypted()
+                            ? MapCopies.newestAuthentic(store, id)
+                            : MapCopies.newest(store, id))
+                    .orElseThrow();
         } catch (CorruptArchiveException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -18,6 +18,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.managed.Recovery;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetupStatus;
@@ -295,7 +296,8 @@ public record BackupSetupEditor(
 
     /// Adds the keys, the progress of a rebuild and the choice to skip the schedule from the setup
     /// that is stored in the archive. After a recovery that has lost the cluster's secrets, only
-    /// the archive has them.
+    /// the archive has them. A setup under a retired key may be forged, and yields only its keys,
+    /// which vouch for no more than that one does.
     static BackupSetup resumed(ArchiveMarks marks, BackupSetup next) {
         ArchiveMarks.Listing listing = marks.list();
         if (!listing.hasSetup() || marks.missingKey(listing).isPresent()) {
@@ -303,12 +305,15 @@ public record BackupSetupEditor(
         }
         BackupSetup archived = marks.readSetup().getSetup();
         BackupSetup.Builder all = next.toBuilder();
-        all.setSkipsSchedule(next.getSkipsSchedule() || archived.getSkipsSchedule());
+
         archived.getKeysList().stream()
                 .filter(key -> !next.getKeysList().contains(key))
                 .forEach(all::addKeys);
-        boolean isSuccessor = archived.hasRebuild() && !archived.getRebuild().getIsCopy();
-        return (isSuccessor ? all.setRebuild(archived.getRebuild()) : all).build();
+        BackupSetup current =
+                marks.findCurrentSetup().orElse(ArchivedSetup.getDefaultInstance()).getSetup();
+        all.setSkipsSchedule(next.getSkipsSchedule() || current.getSkipsSchedule());
+        boolean isSuccessor = current.hasRebuild() && !current.getRebuild().getIsCopy();
+        return (isSuccessor ? all.setRebuild(current.getRebuild()) : all).build();
     }
 
     /// Rejects a setup that would lose access to backups.
@@ -422,12 +427,10 @@ public record BackupSetupEditor(
     }
 
     private static boolean isArchived(ArchiveMarks marks, BackupSetup setup) {
-        try {
-            return marks.list().hasSetup()
-                    && marks.readSetup().getSetup().getRevision().equals(setup.getRevision());
-        } catch (CorruptArchiveException e) {
-            return false;
-        }
+        return marks.list().hasSetup()
+                && marks.findCurrentSetup()
+                        .filter(found -> found.getSetup().getRevision().equals(setup.getRevision()))
+                        .isPresent();
     }
 
     /// Replaces the cluster's secret `backup`, even if a recovery has marked the secrets as lost.

@@ -66,4 +66,20 @@ class BackupSetupEditorTest {
         assertThatThrownBy(() -> isInPlace("main", "s3://b/p?endpoint=http://two"))
                 .hasMessageContaining("another location");
     }
+
+    @Test
+    void aSetupWithARetiredKeyYieldsOnlyItsKeys() {
+        BackupSetup.Builder forged =
+                BackupSetup.newBuilder().addKeys(ArchiveKeys.generate()).setSkipsSchedule(true);
+        forged.getRebuildBuilder().setAcceptsUnencrypted(true);
+        BackupSetup.Builder next =
+                BackupSetup.newBuilder().addKeys(ArchiveKeys.generate()).addKeys(forged.getKeys(0));
+        forged.addKeys(ArchiveKeys.generate());
+        var store = new BackupStore(new MemoryObjectStore(), ArchiveKeys.of(forged.getKeysList()));
+        new ArchiveMarks(store, 1).writeSetup(ArchivedSetup.newBuilder().setSetup(forged).build());
+        var marks = new ArchiveMarks(store.withKeys(ArchiveKeys.of(next.getKeysList())), 1);
+
+        assertThat(BackupSetupEditor.resumed(marks, next.build()))
+                .isEqualTo(next.addKeys(forged.getKeys(1)).build());
+    }
 }

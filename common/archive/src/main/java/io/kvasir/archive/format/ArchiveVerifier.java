@@ -96,7 +96,7 @@ public final class ArchiveVerifier {
         MapCopies.clusters(archive)
                 .forEach(cluster -> check(() -> MapCopies.newest(archive, cluster)));
         ConfigCopies.clusters(archive)
-                .forEach(cluster -> check(() -> ConfigCopies.verify(archive, cluster)));
+                .forEach(cluster -> check(() -> ConfigCopies.withAnyKey(archive, cluster)));
     }
 
     private void backup(String id, BooleanSupplier isNeeded) {

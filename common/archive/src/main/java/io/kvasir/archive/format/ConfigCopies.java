@@ -2,9 +2,11 @@ package io.kvasir.archive.format;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// The copies of clusters' users and settings in an encrypted archive.
@@ -18,6 +20,10 @@ public final class ConfigCopies {
             "the newest secrets were withheld from the archive; give the users that lack a key a new one with `kvasir user rotate`, and check the console's client secret";
 
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{16}");
+
+    private static final Comparator<ClusterConfig> AGE =
+            Comparator.<ClusterConfig>comparingLong(copy -> copy.getUsers().getVersion())
+                    .thenComparingLong(copy -> copy.getSettings().getVersion());
 
     private ConfigCopies() {}
 
@@ -49,7 +55,8 @@ public final class ConfigCopies {
         return stored(archive, cluster).map(ConfigCopies::withSessionKey);
     }
 
-    private static ClusterConfig withSessionKey(ClusterConfig copy) {
+    /// Replaces [#WITHHELD] by a random key.
+    public static ClusterConfig withSessionKey(ClusterConfig copy) {
         if (!copy.getUsers().hasWithholding()) {
             return copy;
         }
@@ -62,33 +69,49 @@ public final class ConfigCopies {
         return "\"sessionKeys\":[\"" + key + "\"]";
     }
 
-    private static Optional<ClusterConfig> stored(BackupStore archive, long cluster) {
+    /// Like [#newest], but returns the copy as it was written.
+    public static Optional<ClusterConfig> stored(BackupStore archive, long cluster) {
         return names(archive, cluster)
                 .newest(Long.MAX_VALUE, name -> archive.getCurrent(name, ClusterConfig.parser()));
     }
 
     /// Reads the newest copy with any key, because a lost cluster's is not rewritten after its
     /// successor's rotation.
-    static void verify(BackupStore archive, long cluster) {
-        var _ =
-                names(archive, cluster)
-                        .newest(
-                                Long.MAX_VALUE,
-                                name -> archive.getAuthentic(name, ClusterConfig.parser()));
+    static Optional<ClusterConfig> withAnyKey(BackupStore archive, long cluster) {
+        return names(archive, cluster)
+                .newest(Long.MAX_VALUE, name -> archive.getAuthentic(name, ClusterConfig.parser()));
     }
 
     /// Replaces the users and the settings by those of the newest copy, if that can be read and has
     /// a higher version of them.
-    public static ClusterConfig withNewer(BackupStore archive, ClusterConfig config) {
-        ClusterConfig archived;
-        try {
-            archived =
-                    archive.isEncrypted()
-                            ? stored(archive, config.getCluster()).orElse(config)
-                            : config;
-        } catch (CorruptArchiveException | InvalidArgumentException _) {
-            return config;
+    ///
+    /// @return empty if the newest copy is ahead, but has a retired key. It may be forged, so it
+    ///   must not be rewritten with the first key. It may be true, so it must not be hidden.
+    public static Optional<ClusterConfig> withNewer(BackupStore archive, ClusterConfig config) {
+        if (!archive.isEncrypted()) {
+            return Optional.of(config);
         }
+        long cluster = config.getCluster();
+        return readable(() -> stored(archive, cluster))
+                .map(archived -> withNewer(archived, config))
+                .or(() ->
+                        readable(() -> withAnyKey(archive, cluster))
+                                        .filter(retired -> AGE.compare(retired, config) > 0)
+                                        .isPresent()
+                                ? Optional.empty()
+                                : Optional.of(config));
+    }
+
+    private static Optional<ClusterConfig> readable(Supplier<Optional<ClusterConfig>> read) {
+        try {
+            return read.get();
+        } catch (CorruptArchiveException | InvalidArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Replaces the users and the settings by those of another copy that have a higher version.
+    public static ClusterConfig withNewer(ClusterConfig archived, ClusterConfig config) {
         ClusterConfig.Builder newer = config.toBuilder();
         if (archived.getUsers().getVersion() > config.getUsers().getVersion()) {
             newer.setUsers(archived.getUsers());

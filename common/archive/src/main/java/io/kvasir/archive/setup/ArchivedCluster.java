@@ -1,5 +1,9 @@
 package io.kvasir.archive.setup;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
@@ -10,7 +14,9 @@ import io.kvasir.archive.store.ObjectStore;
 import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
+import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.v1.BackupSetup.Rebuild;
+import io.kvasir.proto.v1.MapUpdate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,8 +28,19 @@ import java.util.stream.Collectors;
 /// A cluster as its archive describes it. Methods only read, and throw as [BackupStore] does.
 ///
 /// @param store has all keys of the cluster, including those that its recovery file lacks
+/// @param requiredDigest present if its key is retired, so that only the [Content#digest] that its
+///   successor has recorded vouches for it
 public record ArchivedCluster(
-        ClusterId id, ArchivedSetup archived, List<Heartbeats.Beat> heartbeats, BackupStore store) {
+        ClusterId id,
+        ArchivedSetup archived,
+        List<Heartbeats.Beat> heartbeats,
+        BackupStore store,
+        Optional<ByteString> requiredDigest) {
+    /// The newest map, users and settings.
+    ///
+    /// @param digest a hash of them and of the setup
+    public record Content(Optional<MapUpdate> map, ClusterConfig config, ByteString digest) {}
+
     /// @throws InvalidArgumentException if the file does not fit the archive
     public static ArchivedCluster open(ObjectStore objects, RecoveryFile file, ClusterId id) {
         return open(objects, file, id, true);
@@ -31,7 +48,8 @@ public record ArchivedCluster(
 
     /// Only the file's first key vouches for a cluster, because the others may have leaked.
     ///
-    /// @param mayBeSource excepts the cluster from which the file's own was rebuilt
+    /// @param mayBeSource excepts the cluster from which the file's own was rebuilt, while it is as
+    ///   it was then
     private static ArchivedCluster open(
             ObjectStore objects, RecoveryFile file, ClusterId id, boolean mayBeSource) {
         BackupStore store = new BackupStore(objects, ArchiveKeys.of(file.access().getKeysList()));
@@ -48,10 +66,11 @@ public record ArchivedCluster(
                             "the recovery file is outdated or wrong: cluster %s encrypts with the key %s, and the file has only %s; use the file of the last `kvasir backup setup`"
                                     .formatted(id, key, String.join(", ", store.keyIds())));
                 });
-        ArchivedSetup archived =
-                mayBeSource && isSourceOf(new ArchiveMarks(store, file.cluster().value()), id)
-                        ? marks.readSetup()
-                        : marks.readCurrentSetup();
+        Optional<ByteString> digest =
+                mayBeSource && marks.findCurrentSetup().isEmpty()
+                        ? digestOfSource(new ArchiveMarks(store, file.cluster().value()), id)
+                        : Optional.empty();
+        ArchivedSetup archived = digest.isPresent() ? marks.readSetup() : marks.readCurrentSetup();
         // The mark counts wherever it is found, because the old location can have several names.
         marks.moved(listing, archived.getSetup().getRevision())
                 .ifPresent(mark -> {
@@ -59,19 +78,47 @@ public record ArchivedCluster(
                             "the recovery file is outdated: cluster %s has moved its archive away from %s; use the file of the last `kvasir backup setup`, or delete the object %s to accept the old data. If this is the new location, the mark was copied here: delete it"
                                     .formatted(id, objects, mark));
                 });
-        return new ArchivedCluster(
-                id,
-                archived,
-                Heartbeats.in(listing),
-                store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())));
+        ArchivedCluster cluster =
+                new ArchivedCluster(
+                        id,
+                        archived,
+                        Heartbeats.in(listing),
+                        store.withKeys(ArchiveKeys.of(archived.getSetup().getKeysList())),
+                        digest);
+        if (digest.isPresent()) {
+            var _ = cluster.content();
+        }
+        return cluster;
     }
 
-    /// Whether a cluster was rebuilt from another, whose last key it may have retired since.
-    private static boolean isSourceOf(ArchiveMarks rebuilt, ClusterId source) {
-        return rebuilt.cluster() != source.value()
-                && rebuilt.list().hasSetup()
-                && rebuilt.readCurrentSetup().getSetup().getRebuild().getSourceCluster()
-                        == source.value();
+    /// Returns what a cluster has recorded of another, if it was rebuilt from that one.
+    private static Optional<ByteString> digestOfSource(ArchiveMarks rebuilt, ClusterId source) {
+        if (rebuilt.cluster() == source.value() || !rebuilt.list().hasSetup()) {
+            return Optional.empty();
+        }
+        Rebuild rebuild = rebuilt.readCurrentSetup().getSetup().getRebuild();
+        return Optional.of(rebuild.getSourceDigest())
+                .filter(digest ->
+                        !digest.isEmpty() && rebuild.getSourceCluster() == source.value());
+    }
+
+    /// @throws InvalidArgumentException if it lacks the required digest
+    public Content content() {
+        Optional<MapUpdate> map = MapCopies.newestAuthentic(store, id.value());
+        ClusterConfig config =
+                ConfigCopies.stored(store, id.value()).orElse(ClusterConfig.getDefaultInstance());
+        Hasher hasher = Hashing.sha256().newHasher();
+        for (MessageLite part :
+                List.of(archived, map.orElse(MapUpdate.getDefaultInstance()), config)) {
+            hasher.putInt(part.getSerializedSize()).putBytes(part.toByteArray());
+        }
+        ByteString digest = ByteString.copyFrom(hasher.hash().asBytes());
+        if (!requiredDigest.orElse(digest).equals(digest)) {
+            throw new InvalidArgumentException(
+                    "the setup, tables or users of cluster %s have changed since it was rebuilt, under a retired key, so they may be forged"
+                            .formatted(id));
+        }
+        return new Content(map, ConfigCopies.withSessionKey(config), digest);
     }
 
     /// Finds the cluster that a recovery file stands for. That is the file's own cluster, unless

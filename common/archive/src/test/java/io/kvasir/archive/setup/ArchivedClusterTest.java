@@ -92,7 +92,7 @@ class ArchivedClusterTest {
         assertThatThrownBy(() -> MapCopies.newestAuthentic(store, 1))
                 .hasMessageContaining("retired");
         ClusterConfig own = ClusterConfig.newBuilder().setCluster(1).build();
-        assertThat(ConfigCopies.withNewer(store, own)).isEqualTo(own);
+        assertThat(ConfigCopies.withNewer(store, own)).isEmpty();
     }
 
     @Test
@@ -104,6 +104,33 @@ class ArchivedClusterTest {
         new ArchiveMarks(new BackupStore(objects, ArchiveKeys.of(List.of(KEY))), 1)
                 .writeSetup(ArchivedSetup.getDefaultInstance());
         assertThatThrownBy(this::latestOfBoth).hasMessageContainingAll("1/setup", "retired");
+    }
+
+    @Test
+    void aRetiredKeyVouchesForASourceOnlyAsItWasRebuilt() {
+        write(7, 10, null, KEY);
+        ClusterId source = new ClusterId(7);
+        RecoveryFile both =
+                new RecoveryFile(
+                        new ClusterId(1), file(ROTATED).access().toBuilder().addKeys(KEY).build());
+        Rebuild.Builder rebuild = Rebuild.newBuilder().setSourceCluster(7);
+        write(1, 20, rebuild.build(), ROTATED, KEY);
+        assertThatThrownBy(() -> ArchivedCluster.open(objects, both, source))
+                .hasMessageContaining("retired");
+
+        rebuild.setSourceDigest(
+                ArchivedCluster.open(objects, new RecoveryFile(source, file(KEY).access()), source)
+                        .content()
+                        .digest());
+        write(1, 20, rebuild.build(), ROTATED, KEY);
+        ArchivedCluster opened = ArchivedCluster.open(objects, both, source);
+
+        ClusterConfig.Builder forged = ClusterConfig.newBuilder().setCluster(7);
+        forged.getUsersBuilder().setVersion(99);
+        ConfigCopies.write(opened.store(), 0, forged.build());
+        assertThatThrownBy(opened::content).hasMessageContaining("may be forged");
+        assertThatThrownBy(() -> ArchivedCluster.open(objects, both, source))
+                .hasMessageContaining("may be forged");
     }
 
     @Test

@@ -257,7 +257,11 @@ final class CheckedArchive {
             boolean rewrites) {
         List<String> shared =
                 names.orElseGet(() ->
-                        listing.hasSetup() ? marks().readSetup().getSharedNamesList() : List.of());
+                        listing.hasSetup()
+                                ? marks().findCurrentSetup()
+                                        .orElse(ArchivedSetup.getDefaultInstance())
+                                        .getSharedNamesList()
+                                : List.of());
         ArchivedSetup next =
                 ArchivedSetup.newBuilder()
                         .setSetup(held)

@@ -45,6 +45,12 @@ final class StateCopier {
     private List<?> compared = List.of();
     private List<?> copiedMap = List.of();
     private List<?> copiedConfig = List.of();
+
+    /// The last copy that was written. After a rotation, the archive's no longer vouches for
+    /// itself.
+    private ClusterConfig carried = ClusterConfig.getDefaultInstance();
+
+    private long carriedHistory;
     private long adoptedHistory;
     private Optional<AbandonedTables> abandoned = Optional.empty();
     private long archivedHistory;
@@ -101,10 +107,9 @@ final class StateCopier {
                 copiedMap = mapContent;
             }
             if (!configContent.equals(copiedConfig) && (!isMarked || isCovered(config, state))) {
-                if (config.getCluster() != 0) {
-                    write(configStore.get(), config, state);
+                if (config.getCluster() == 0 || write(configStore.get(), config, state)) {
+                    copiedConfig = configContent;
                 }
-                copiedConfig = configContent;
             }
             if (mapContent.equals(copiedMap) && configContent.equals(copiedConfig)) {
                 archivedHistory = history;
@@ -154,11 +159,22 @@ final class StateCopier {
 
     /// A recovered control plane can have older users than the archive, from which a take-over or
     /// `cluster restore-config` has yet to restore them. Its copies must not hide those.
-    private static void write(BackupStore store, ClusterConfig config, MarkStateResponse state) {
-        ConfigCopies.write(
-                store,
-                state.getHistory(),
-                state.getRecovered() ? ConfigCopies.withNewer(store, config) : config);
+    ///
+    /// @return false if a newer copy has a retired key, and stays the newest
+    private boolean write(BackupStore store, ClusterConfig config, MarkStateResponse state) {
+        if (!state.getRecovered() || carriedHistory != state.getHistory()) {
+            carried = ClusterConfig.getDefaultInstance();
+            carriedHistory = state.getHistory();
+        }
+        Optional<ClusterConfig> copy =
+                state.getRecovered()
+                        ? ConfigCopies.withNewer(store, ConfigCopies.withNewer(carried, config))
+                        : Optional.of(config);
+        copy.ifPresent(newest -> {
+            ConfigCopies.write(store, state.getHistory(), newest);
+            carried = newest;
+        });
+        return copy.isPresent();
     }
 
     private static boolean isCovered(ClusterConfig config, MarkStateResponse state) {

@@ -290,4 +290,23 @@ class CheckedArchiveTest {
                                 50))
                 .isEmpty();
     }
+
+    @Test
+    void takesNoSharedNamesFromASetupWithARetiredKey() {
+        router(NEW);
+        new ArchiveMarks(store(OLD), CLUSTER)
+                .writeSetup(ArchivedSetup.newBuilder().addSharedNames("forged").build());
+        ArchiveMarks marks = new ArchiveMarks(store(NEW, OLD), CLUSTER);
+        new CheckedArchive(
+                        "main",
+                        marks.archive(),
+                        Optional.of(BackupSetup.getDefaultInstance()),
+                        true,
+                        () -> CLUSTER,
+                        Optional.empty(),
+                        System::nanoTime)
+                .poll(new Writer(new Beat("router", 1, true), Optional.empty(), true));
+
+        assertThat(marks.readCurrentSetup().getSharedNamesList()).isEmpty();
+    }
 }

@@ -503,6 +503,28 @@ class RevertedClusterTest {
         assertThat(ConfigCopies.newest(store, CLUSTER)).contains(changed.build());
     }
 
+    @Test
+    void aRotationAfterARecoveryNeitherHidesNewerUsersNorTrustsTheRetiredKey() {
+        ByteString old = ArchiveKeys.generate();
+        BackupStore before = store.withKeys(ArchiveKeys.of(List.of(old)));
+        BackupStore rotated = store.withKeys(ArchiveKeys.of(List.of(ArchiveKeys.generate(), old)));
+        ConfigCopies.write(before, 0, users(40));
+        map = map(20, "Invoices");
+        MarkStateResponse.Builder state = newHistory().setRecovered(true).setSettingsVersion(1000);
+
+        copier(state).copy(map, users(15), () -> rotated);
+        assertThat(catchThrowable(() -> ConfigCopies.newest(rotated, CLUSTER)))
+                .hasMessageContaining("retired");
+
+        StateCopier running = copier(state);
+        running.copy(map, users(15), () -> before);
+        ClusterConfig.Builder changed = users(15).toBuilder();
+        changed.getSettingsBuilder().setVersion(1000);
+        running.copy(map, changed.build(), () -> rotated);
+        assertThat(ConfigCopies.newest(rotated, CLUSTER))
+                .contains(changed.setUsers(users(40).getUsers()).build());
+    }
+
     /// Copies a map and users in the first history.
     private void archiveState(ClusterMap abandoned) {
         copier(MarkStateResponse.newBuilder().setMarker(5).setMapVersion(50).setUsersVersion(40))
