@@ -26,12 +26,14 @@ import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.TablesGrpc;
+import io.kvasir.runtime.config.ConfigFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +42,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -312,7 +317,8 @@ class BackupSetupCommandTest {
         describe("");
         responses.put("DescribeBackupSetup", "cluster:2");
         assertThat(run("backup setup --recovery-file")).isEqualTo(2);
-        assertThat(output.toString(StandardCharsets.UTF_8)).contains("--key-file " + file);
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .contains("--key-file " + file, "A copy must not take that cluster's keys");
 
         String advised =
                 "backup setup %s --recovery-file %s --key-file"
@@ -611,6 +617,17 @@ class BackupSetupCommandTest {
     void aRebuildContinuesWithTheFileOfALaterRotation() throws IOException {
         archive("Failed");
         restores("Failed");
+        describe("rebuild{source_cluster:1 stage:CONFIGURED unfinished_tables:'Failed'}");
+        assertThat(run("backup rebuild")).as("%s", output).isZero();
+        ByteString digest =
+                TextFormat.parse(
+                                changes.getLast()
+                                        .lines()
+                                        .filter(line -> line.contains("source_digest"))
+                                        .findFirst()
+                                        .orElseThrow(),
+                                BackupSetup.Rebuild.class)
+                        .getSourceDigest();
         ByteString rotated = ArchiveKeys.generate();
         access = access.toBuilder().setKeys(0, rotated).build();
         try (ObjectStore objects = Archive.of(access).store()) {
@@ -622,7 +639,8 @@ class BackupSetupCommandTest {
                                                     .addKeys(KEY)
                                                     .setRebuild(
                                                             BackupSetup.Rebuild.newBuilder()
-                                                                    .setSourceCluster(1)))
+                                                                    .setSourceCluster(1)
+                                                                    .setSourceDigest(digest)))
                                     .build());
         }
         new RecoveryFile(new ClusterId(2), access).write(file);
@@ -659,7 +677,118 @@ class BackupSetupCommandTest {
         assertThat(changes.getLast().contains("lacks_data: true")).isEqualTo(!optedOut);
     }
 
-    /// Archives cluster 1 with these tables. Each has its name as its id, and a TTL.
+    @Test
+    void aRebuildConfirmsItsArchiveAfterItHasReplacedTheAdministrators() throws IOException {
+        archive();
+        archiveConfig("users{version:1 text:'{}'}");
+        describe("rebuild{source_cluster:1}");
+        responses.put("PutUsers", "withholds_secrets:true kept_user:'ann'");
+
+        assertThat(run("backup rebuild")).as("%s", output).isZero();
+        assertThat(calls).containsSubsequence("PutUsers", "ConfirmArchive", "ChangeBackupSetup");
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("user ann keeps your key");
+    }
+
+    @Test
+    void aRestoreOfTheSettingsLeavesOutTheOldDisksEncryption() throws IOException {
+        archiveConfig(
+                "settings{version:1 values{key:'encrypted-volumes' value:'true'} values{key:'audit' value:'all'}}");
+
+        assertThat(
+                        runWithoutFile(
+                                "cluster restore-config --apply --archive "
+                                        + access.getLocation()
+                                        + "?key-file="
+                                        + file))
+                .as("%s", output)
+                .isZero();
+        assertThat(String.join("", requests)).contains("audit").doesNotContain("encrypted-volumes");
+    }
+
+    @Test
+    void aRestoreFromAServersCopyKeepsItsWithholding() throws IOException {
+        Path copy = directory.resolve("map.config");
+        new ConfigFile(copy)
+                .write(
+                        TextFormat.parse(
+                                "cluster:1 users{version:1 text:'{\"users\":{}}' withholding{}}",
+                                ClusterConfig.class));
+        responses.put("PutUsers", "withholds_secrets:true");
+
+        assertThat(runWithoutFile("cluster restore-config --apply --copy " + copy))
+                .as("%s", output)
+                .isZero();
+        assertThat(requests.getLast()).contains("withholds_secrets: true");
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("kvasir backup confirm");
+    }
+
+    @Test
+    void aRecoveryTakesNoMapFromARetiredKey() throws IOException {
+        archive();
+        new RecoveryFile(
+                        new ClusterId(1),
+                        access.toBuilder().setKeys(0, ArchiveKeys.generate()).addKeys(KEY).build())
+                .write(file);
+
+        assertThat(
+                        runWithoutFile(
+                                "cluster recover --archive "
+                                        + access.getLocation()
+                                        + "?key-file="
+                                        + file))
+                .isOne();
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("retired key");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @Timeout(120)
+    void forgettingTheArchiveNeedsConsentOnATerminal() throws Exception {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                ProcessHandle.current().info().command().orElseThrow(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path")));
+        words.addAll(
+                List.of(
+                        Kvasir.class.getName(),
+                        "backup",
+                        "forget",
+                        "-e",
+                        "localhost:" + router.getPort()));
+        Process terminal =
+                new ProcessBuilder(
+                                "script",
+                                "-qec",
+                                "'" + String.join("' '", words) + "'",
+                                "/dev/null")
+                        .redirectErrorStream(true)
+                        .start();
+        try (var keyboard = terminal.getOutputStream()) {
+            keyboard.write("n\n".getBytes(StandardCharsets.UTF_8));
+            keyboard.flush();
+
+            assertThat(new String(terminal.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("nothing was changed");
+        } finally {
+            terminal.destroy();
+        }
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void deletesAnotherClustersBackupOnlyOnRequest() {
+        assertThat(runWithoutFile("backup delete 01700000000000-0123abcd"))
+                .as("%s", output)
+                .isZero();
+        assertThat(requests.getLast()).doesNotContain("of_other_cluster");
+        assertThat(runWithoutFile("backup delete 01700000000000-0123abcd --of-other-cluster"))
+                .isZero();
+        assertThat(requests.getLast()).contains("of_other_cluster: true");
+    }
+
     @Test
     void theListNamesTheTablesWithoutRecovery() {
         responses.put("ListRecoverableTables", "tables_without_recovery:['Carts','Sessions']");
@@ -676,6 +805,16 @@ class BackupSetupCommandTest {
                 .contains("recovery is off for Carts, Sessions");
     }
 
+    private void archiveConfig(String documents) throws IOException {
+        try (ObjectStore objects = Archive.of(access).store()) {
+            ConfigCopies.write(
+                    new BackupStore(objects, ArchiveKeys.of(List.of(KEY))),
+                    0,
+                    TextFormat.parse("cluster:1 " + documents, ClusterConfig.class));
+        }
+    }
+
+    /// Archives cluster 1 with these tables. Each has its name as its id, and a TTL.
     private void archive(String... names) throws IOException {
         StringBuilder tables = new StringBuilder();
         StringBuilder recoverable = new StringBuilder();
@@ -724,9 +863,13 @@ class BackupSetupCommandTest {
     }
 
     private int run(String line) {
+        return runWithoutFile(line + " " + file);
+    }
+
+    private int runWithoutFile(String line) {
         PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
         return Kvasir.run(
                 Screen.plain(stream, stream),
-                (line + " " + file + " -e localhost:" + router.getPort()).split(" ", -1));
+                (line + " -e localhost:" + router.getPort()).split(" ", -1));
     }
 }

@@ -83,7 +83,7 @@ public final class ClusterAdmin {
     }
 
     /// Gives a table the resource policy from its backup. Unlike an update, this accepts a Deny
-    /// that cannot apply, which the cluster's health then reports.
+    /// that cannot apply, which the cluster's health then reports. It needs `kvasir:PutUsers`.
     public void restoreResourcePolicy(String table, ResourcePolicy policy) {
         restorePolicy(UpdateTableRequest.newBuilder().setTable(table), policy);
     }

@@ -6,6 +6,7 @@ import io.kvasir.machine.takeover.Quorums;
 import io.kvasir.machine.takeover.RollCall;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.ConfigStoreGrpc;
 import io.kvasir.proto.internal.v1.FetchConfigRequest;
 import io.kvasir.proto.internal.v1.FetchConfigResponse;
@@ -107,6 +108,12 @@ public final class MemberCalls implements AutoCloseable {
     /// Hands a copy back, as a router does. A recovered control plane takes it if it is the newest.
     public void restoreConfig(ClusterConfig copy) {
         var _ = call(ConfigStoreGrpc.getRestoreConfigMethod(), copy);
+    }
+
+    /// Returns the control plane's users, with their secrets.
+    public ConfigDocument users() {
+        var request = FetchConfigRequest.newBuilder().setUsersVersion(0).build();
+        return call(ConfigStoreGrpc.getFetchConfigMethod(), request).getConfig().getUsers();
     }
 
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

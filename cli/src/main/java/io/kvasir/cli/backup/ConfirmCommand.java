@@ -5,8 +5,11 @@ import io.kvasir.archive.setup.RecoveryFile;
 import io.kvasir.archive.store.ArchiveLocation;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.terminal.Screen;
+import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirClient;
+import io.kvasir.client.KvasirException;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.proto.v1.BackupSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -68,5 +71,17 @@ public final class ConfirmCommand implements Callable<Integer> {
                                     : "The archive has your location and key. Nothing was withheld.");
         }
         return 0;
+    }
+
+    /// Confirms the location and the first key of a setup that is known to be the operator's.
+    static void confirmOrWarn(Screen screen, ClusterAdmin admin, BackupSetup setup) {
+        try {
+            var _ =
+                    admin.confirmArchive(
+                            setup.getLocation(),
+                            ArchiveKeys.of(setup.getKeysList()).ids().getFirst());
+        } catch (KvasirException e) {
+            screen.warn("new secrets may be withheld; run `kvasir backup confirm`: " + e.reason());
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.kvasir.cli.backup;
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ConfigCopies;
-import io.kvasir.archive.format.MapCopies;
 import io.kvasir.archive.rebuild.RebuildPlan;
 import io.kvasir.archive.rebuild.RebuildState;
 import io.kvasir.archive.rebuild.RebuildState.Attempt;
@@ -27,6 +26,7 @@ import io.kvasir.proto.v1.BackupSetup;
 import io.kvasir.proto.v1.BackupSetup.Rebuild;
 import io.kvasir.proto.v1.BackupSetupStatus;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.runtime.config.ClusterSetting;
@@ -52,6 +52,7 @@ final class RebuildRun {
     private Attempt attempt = Attempt.NONE;
     private MapUpdate map = MapUpdate.getDefaultInstance();
     private ClusterConfig config = ClusterConfig.getDefaultInstance();
+    private ByteString sourceDigest = ByteString.EMPTY;
     private boolean isWatching;
 
     /// @param access the recovery file's location and keys, with the credentials to use
@@ -159,15 +160,15 @@ final class RebuildRun {
     }
 
     private void readSource() throws IOException {
+        ArchivedCluster.Content content = source.content();
         map =
-                MapCopies.newestAuthentic(source.store(), source.id().value())
+                content.map()
                         .orElseThrow(() ->
                                 new IOException(
                                         "the archive lacks the list of tables of cluster "
                                                 + source));
-        config =
-                ConfigCopies.newest(source.store(), source.id().value())
-                        .orElse(ClusterConfig.getDefaultInstance());
+        config = content.config();
+        sourceDigest = content.digest();
         RebuiltTables.requireChosen(map, plan.wanted());
         screen.out().println("Rebuilding cluster " + source + ".");
         source.historyMismatch()
@@ -207,7 +208,7 @@ final class RebuildRun {
         status =
                 client.admin()
                         .changeBackupSetup(
-                                next.setRebuild(progress)
+                                next.setRebuild(progress.toBuilder().setSourceDigest(sourceDigest))
                                         .setLocation(access.getLocation())
                                         .setAccessKeyId(access.getAccessKeyId())
                                         .setSecretAccessKey(access.getSecretAccessKey())
@@ -335,7 +336,15 @@ final class RebuildRun {
                         .setDocument(config.getUsers().getText())
                         .setDiscardCopies(true)
                         .setRestores(true);
-        Rollout.print(screen, admin.putUsers(request.build()).getServersList());
+        ConfigChange change = admin.putUsers(request.build());
+        Rollout.printRestore(screen, change);
+        // The restore has ended this cluster's own administrators. The file shows whose archive it
+        // is.
+        // An interrupted command may have left that to this one.
+        if (!stored.getIsCopy()
+                && (change.getWithholdsSecrets() || admin.backupSetup().getAcceptsAuthorities())) {
+            ConfirmCommand.confirmOrWarn(screen, admin, access);
+        }
         screen.out()
                 .println(
                         "restored the users as they were changed at "

@@ -165,24 +165,13 @@ public final class SetupCommand implements Callable<Integer> {
             boolean isOwn = location != null && (rotatesKey || (isFirstKey && !wasPending));
             // Only routers of level 12 are sure to know the calls that follow.
             if (isOwn && before.getAcceptsAuthorities()) {
-                confirm(client.admin(), setup);
+                ConfirmCommand.confirmOrWarn(screen, client.admin(), setup);
             }
             if (before.getAcceptsAuthorities() && !wasSealed && seal(client.admin(), isFirstKey)) {
                 new RecoveryFile(cluster, setup, true).write(file);
             }
         }
         return 0;
-    }
-
-    private void confirm(ClusterAdmin admin, BackupSetup setup) {
-        try {
-            var _ =
-                    admin.confirmArchive(
-                            setup.getLocation(),
-                            ArchiveKeys.of(setup.getKeysList()).ids().getFirst());
-        } catch (KvasirException e) {
-            screen.warn("new secrets may be withheld; run `kvasir backup confirm`: " + e.reason());
-        }
     }
 
     /// Returns whether the archive is sealed. All that it holds is older than a first key, but

@@ -18,6 +18,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.runtime.config.ConfigFile;
 import java.io.IOException;
@@ -146,8 +147,16 @@ public final class RestoreConfigCommand implements Callable<Integer> {
                                 .setVersion(present)
                                 .setDocument(users.getText())
                                 .setDiscardCopies(true)
-                                .setRestores(true);
-                Rollout.print(screen, client.admin().putUsers(request.build()).getServersList());
+                                .setRestores(true)
+                                // The copy's settings may name the archive that was never
+                                // confirmed.
+                                .setWithholdsSecrets(copy != null && users.hasWithholding());
+                ConfigChange change = client.admin().putUsers(request.build());
+                Rollout.printRestore(screen, change);
+                if (change.getWithholdsSecrets()) {
+                    screen.warn(
+                            "an encrypted archive gets no restored or new secrets until you run `kvasir backup confirm`");
+                }
             }
         }
     }

@@ -17,8 +17,10 @@ import io.kvasir.model.cluster.ClusterId;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.router.config.HeldArchive;
+import io.kvasir.router.config.Withholdings;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,11 +59,21 @@ final class SurvivorArchive {
     }
 
     /// The users that [#read] has found, as a copy to hand to the control plane.
-    ClusterConfig users(long version) {
+    ///
+    /// @param surviving the newest users of any survivor, which may have secrets that were withheld
+    ClusterConfig users(long version, ConfigDocument surviving) {
+        ConfigDocument users = Withholdings.completed(completed(), surviving);
+        if (users.getWithholding().getWithheldCount() > 0) {
+            warnings.accept(ConfigCopies.WITHHELD_WARNING);
+        }
         return ClusterConfig.newBuilder()
                 .setCluster(cluster)
-                .setUsers(archived.getUsers().toBuilder().setVersion(version))
+                .setUsers(users.toBuilder().setVersion(version))
                 .build();
+    }
+
+    private ConfigDocument completed() {
+        return Withholdings.completed(archived.getUsers(), own.getUsers());
     }
 
     /// Uses a platform thread, because a file system can hang.
@@ -133,8 +145,8 @@ final class SurvivorArchive {
         }
         try {
             ConfigCopies.newest(marks.archive(), cluster).ifPresent(copy -> archived = copy);
-            if (archived.getUsers().hasWithholding()
-                    && archived.getUsers().getVersion() > own.getUsers().getVersion()) {
+            if (archived.getUsers().getVersion() > own.getUsers().getVersion()
+                    && completed().getWithholding().getWithheldCount() > 0) {
                 warnings.accept(ConfigCopies.WITHHELD_WARNING);
             }
             return ConfigCopies.abandoned(marks.archive(), cluster).stream()

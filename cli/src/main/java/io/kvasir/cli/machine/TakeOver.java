@@ -259,7 +259,7 @@ final class TakeOver implements AutoCloseable {
     private void restoreUsers(Survivors survivors, long version) {
         show("restoring the archive's users");
         try (MemberCalls calls = survivors.calls(directory)) {
-            calls.restoreConfig(archive.users(version));
+            calls.restoreConfig(archive.users(version, calls.users()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.kvasir.cli.terminal;
 
 import io.kvasir.model.Plural;
+import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ServerProgress;
 import java.util.List;
 
@@ -27,6 +28,17 @@ public final class Rollout {
                                     each.getId(),
                                     each.getAddress(),
                                     each.getProblem()));
+        }
+    }
+
+    /// Prints the outcome of a restore of the users.
+    public static void printRestore(Screen screen, ConfigChange change) {
+        print(screen, change.getServersList());
+        if (!change.getKeptUser().isEmpty()) {
+            screen.warn(
+                    "user "
+                            + change.getKeptUser()
+                            + " keeps your key, because no restored administrator has one");
         }
     }
 }

@@ -29,6 +29,7 @@ import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.JoinTokenStatus;
 import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.proto.v1.SharedSetting;
+import io.kvasir.runtime.config.ConfigFile;
 import io.kvasir.runtime.lifecycle.Closing;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
@@ -222,17 +223,24 @@ class MachineAccessIT {
     }
 
     @Test
-    void aRestoreKeepsADenyThatCannotApplyAndHealthNamesIt() {
+    void aRestoreKeepsADenyThatCannotApplyAndHealthNamesIt() throws Exception {
+        addAdministrator("replaced", AccessKey.generate());
         var read = owner.admin().users();
-        ObjectNode file = UsersDocument.parse(read.getDocument());
+        var request = PutUsersRequest.newBuilder().setVersion(read.getVersion()).setRestores(true);
+        ObjectNode edited = UsersDocument.parse(read.getDocument());
+        deny(edited, "restored", "eu-west-1:444455556666");
+        assertThatThrownBy(() ->
+                        owner.admin().putUsers(request.setDocument(edited.toString()).build()))
+                .hasMessageContaining("cannot apply");
+
+        ObjectNode file = UsersDocument.parse(copyOfUsers(read.getVersion()));
         deny(file, "restored", "eu-west-1:444455556666");
-        owner.admin()
-                .putUsers(
-                        PutUsersRequest.newBuilder()
-                                .setVersion(read.getVersion())
-                                .setDocument(file.toString())
-                                .setRestores(true)
-                                .build());
+        file.withObjectProperty("users").remove("replaced");
+        assertThat(
+                        owner.admin()
+                                .putUsers(request.setDocument(file.toString()).build())
+                                .getWithholdsSecrets())
+                .isTrue();
         owner.createTable("Restored", KeySchema.of("id", KeyType.S));
         String policy =
                 """
@@ -293,6 +301,44 @@ class MachineAccessIT {
             user.putObject("policies").set("admin", StrictJson.parse(User.ADMIN_POLICY));
         });
         await().atMost(TIMEOUT).until(() -> directory.userKey(name).isPresent());
+    }
+
+    @Test
+    void onlyWhoMayChangeTheUsersCanClaimARestore() {
+        AccessKey key = AccessKey.generate();
+        addAdministrator("operator", key);
+        edit(file ->
+                file.withObject("/users/operator/policies/fence/Statement")
+                        .put("Effect", "Deny")
+                        .put("Action", "kvasir:PutUsers")
+                        .put("Resource", "*"));
+        try (KvasirClient operator =
+                client().tls(directory.authorities()).credentials(key.id(), key.secret()).build()) {
+            operator.createTable("Claimed", KeySchema.of("id", KeyType.S));
+            assertThatThrownBy(() ->
+                            operator.admin()
+                                    .changeSettings(
+                                            ChangeSettingsRequest.newBuilder()
+                                                    .putSet("dynamodb-region", "eu-west-1")
+                                                    .setRestores(true)
+                                                    .build()))
+                    .hasMessageContaining("kvasir:PutUsers");
+            assertThatThrownBy(() ->
+                            operator.admin()
+                                    .restoreResourcePolicy(
+                                            "Claimed", new ResourcePolicy("{}", "1")))
+                    .hasMessageContaining("kvasir:PutUsers");
+        }
+    }
+
+    /// Returns the router's copy of the users, with their secrets.
+    private static String copyOfUsers(long version) {
+        var copy = new ConfigFile(root.resolve("machine/map.config"));
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> copy.read().orElseThrow().getUsers(),
+                        users -> users.getVersion() == version)
+                .getText();
     }
 
     private static void edit(Consumer<ObjectNode> change) {

@@ -2,6 +2,7 @@ package io.kvasir.cli.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.access.user.UsersDocument;
 import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupStore;
@@ -15,8 +16,10 @@ import io.kvasir.machine.takeover.ArchiveState;
 import io.kvasir.machine.takeover.UsersCopy;
 import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.internal.v1.ClusterConfig;
+import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.HeldBackupSetup;
 import io.kvasir.proto.v1.BackupSetup;
+import io.kvasir.router.config.Withholdings;
 import io.kvasir.runtime.config.ClusterSecrets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -76,7 +79,8 @@ class SurvivorArchiveTest {
         assertThat(state.heartbeats())
                 .containsExactly(new ArchiveState.Heartbeat("machine-4", Instant.ofEpochSecond(1)));
         assertThat(state.users().version()).isEqualTo(12);
-        assertThat(archive.users(12).getUsers().getText()).isEqualTo("{}");
+        assertThat(archive.users(12, ConfigDocument.getDefaultInstance()).getUsers().getText())
+                .isEqualTo("{}");
     }
 
     @Test
@@ -85,12 +89,39 @@ class SurvivorArchiveTest {
         var _ = archive.read();
         assertThat(warnings).isEmpty();
         ClusterConfig.Builder config = ClusterConfig.newBuilder().setCluster(CLUSTER);
-        config.getUsersBuilder().setVersion(13).setText("{}").getWithholdingBuilder();
+        config.getUsersBuilder()
+                .setVersion(13)
+                .setText(UsersDocument.EMPTY)
+                .getWithholdingBuilder()
+                .addWithheld(1);
         ConfigCopies.write(marks.archive(), 0, config.build());
 
         var _ = archive.read();
 
         assertThat(warnings).containsExactly(ConfigCopies.WITHHELD_WARNING);
+    }
+
+    @Test
+    void takesWithheldKeysFromTheSurvivors() {
+        runCluster();
+        ConfigDocument.Builder users =
+                ConfigDocument.newBuilder()
+                        .setVersion(13)
+                        .setText(
+                                "{'users':{'ann':{'keys':[{'id':'a','secret':'withheld-secret-1'}]}}}"
+                                        .replace('\'', '"'));
+        users.getWithholdingBuilder().setKey(ArchiveKeys.generate());
+        ConfigCopies.write(
+                marks.archive(),
+                0,
+                ClusterConfig.newBuilder()
+                        .setCluster(CLUSTER)
+                        .setUsers(Withholdings.archivable(users.build()))
+                        .build());
+        var _ = archive.read();
+
+        assertThat(archive.users(13, users.setVersion(11).build()).getUsers().getText())
+                .isEqualTo(users.getText());
     }
 
     @Test
@@ -154,7 +185,8 @@ class SurvivorArchiveTest {
         assertThat(state.hasAllWriters()).isTrue();
         assertThat(state.users().version()).isEqualTo(9);
         assertThat(state.abandonedUsers()).map(UsersCopy::version).containsExactly(12L);
-        assertThat(archive.users(999).getUsers().getVersion()).isEqualTo(999);
+        assertThat(archive.users(999, ConfigDocument.getDefaultInstance()).getUsers().getVersion())
+                .isEqualTo(999);
     }
 
     private static ArchivedSetup.Builder setup(String revision) {

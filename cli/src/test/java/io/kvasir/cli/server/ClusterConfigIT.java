@@ -38,6 +38,7 @@ import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.ChangeSettingsRequest;
+import io.kvasir.proto.v1.DeleteBackupRequest;
 import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.PutUsersRequest;
 import io.kvasir.router.access.Resource;
@@ -430,8 +431,11 @@ class ClusterConfigIT {
             BackupStore keyed = plain.withKeys(ArchiveKeys.read(directory.resolve("file")));
 
             Backup sealed = client.backups().list().getFirst();
+            assertThat(new BackupCatalog(keyed).find(sealed.getId()).orElseThrow().getCluster())
+                    .isEqualTo(file.cluster().value());
             Backup forged = sealed.toBuilder().setId("01700000000000-0123abcd").build();
-            new BackupCatalog(plain).commit(BackupManifest.newBuilder().setBackup(forged).build());
+            new BackupCatalog(plain)
+                    .commit(BackupManifest.newBuilder().setBackup(forged).setCluster(7).build());
             assertThat(ArchiveVerifier.verify(keyed, Optional.empty(), _ -> {}).problems())
                     .singleElement()
                     .asString()
@@ -443,6 +447,15 @@ class ClusterConfigIT {
                                     .map(Backup::getId)
                                     .toList()
                                     .equals(List.of(sealed.getId())));
+
+            assertThatThrownBy(() -> client.backups().delete(forged.getId()))
+                    .hasMessageContaining("may belong to cluster");
+            client.backups()
+                    .delete(
+                            DeleteBackupRequest.newBuilder()
+                                    .setId(forged.getId())
+                                    .setOfOtherCluster(true)
+                                    .build());
 
             Callable<String> archived =
                     () ->
@@ -463,8 +476,21 @@ class ClusterConfigIT {
                     .hasMessageContaining("not what you have confirmed");
             assertThatThrownBy(() -> client.admin().confirmArchive(location + "other", keyId))
                     .hasMessageContaining("not what you have confirmed");
+            restoreOnTheRouterWithoutALocalKey(fresh, archived.call());
+
             assertThat(run("backup confirm --recovery-file @/file")).contains("all secrets again");
             await().atMost(TIMEOUT).until(archived, users -> users.contains(fresh.secret()));
+        }
+    }
+
+    private void restoreOnTheRouterWithoutALocalKey(AccessKey caller, String users) {
+        try (KvasirClient client = client("b", caller)) {
+            var request =
+                    PutUsersRequest.newBuilder()
+                            .setVersion(client.admin().users().getVersion())
+                            .setDocument(users)
+                            .setRestores(true);
+            assertThat(client.admin().putUsers(request.build()).getKeptUser()).isEqualTo("ops");
         }
     }
 

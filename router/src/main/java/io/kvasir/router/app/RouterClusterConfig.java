@@ -215,8 +215,9 @@ final class RouterClusterConfig {
         Account present = account(values);
         values.putAll(change.getSetMap());
         change.getResetList().forEach(values::remove);
-        if (!change.getRestores() && !account(values).equals(present)) {
-            review.ifPresent(denies -> denies.checkRename(account(values)));
+        if (!account(values).equals(present)) {
+            review.filter(_ -> !change.getRestores())
+                    .ifPresent(denies -> denies.checkRename(account(values)));
             if (localKeys.isEmpty()) {
                 ConfigEditor.requireAdministratorKept(users.current(), present, account(values));
             }

@@ -1,5 +1,6 @@
 package io.kvasir.router.config;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Deadline;
 import io.kvasir.access.oidc.Issuer;
@@ -36,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -68,11 +70,13 @@ public record ConfigEditor(
                 .build();
     }
 
+    /// @param callerKey the id of the caller's access key
     /// @param audit receives the difference, before it is committed
     /// @param review receives the users before and after, and may reject the change
     /// @param references searches the resource policies for users
     public ConfigChange putUsers(
             PutUsersRequest request,
+            String callerKey,
             Deadline deadline,
             Consumer<Map<String, ?>> audit,
             BiConsumer<String, String> review,
@@ -83,12 +87,17 @@ public record ConfigEditor(
                     ErrorCode.CONDITION_FAILED, "the users have changed since they were read");
         }
         UsersDocument before = new UsersDocument(stored);
-        String text = before.restored(request.getDocument());
+        String given = before.restored(request.getDocument());
+        // A document with placeholders for its secrets is an edit of the stored version, which may
+        // be outdated. So only a complete one is a restore, or may discard the servers' copies.
+        boolean isComplete = !UsersDocument.hasPlaceholders(request.getDocument());
+        boolean restores = request.getRestores() && isComplete;
+        String text = restores ? keepingCaller(stored.getText(), given, callerKey) : given;
         check(before.redacted(), text);
-        if (!request.getRestores()) {
+        if (!restores) {
             review.accept(before.redacted(), text);
         }
-        if (!request.getInherit() && !request.getRestores() && stored.getVersion() > 0) {
+        if (!request.getInherit() && !restores && stored.getVersion() > 0) {
             ObjectNode old = UsersDocument.parse(stored.getText());
             ObjectNode next = UsersDocument.parse(text);
             Set<String> added = Namesakes.added(old, next);
@@ -96,30 +105,51 @@ public record ConfigEditor(
                     old, next, references.apply(policy -> policy.favouredAmong(added)));
         }
         audit.accept(before.changesTo(text));
-        // A document with placeholders for its secrets is an edit of the stored version, which may
-        // be outdated. So only a complete document may discard the servers' copies.
-        boolean discards =
-                request.getDiscardCopies() && !UsersDocument.hasPlaceholders(request.getDocument());
         ConfigDocument.Builder edited = stored.toBuilder().setText(text);
         boolean withholds =
-                !request.getRestores()
-                        && Withholdings.endsAdministrator(stored.getText(), text, account);
+                request.getWithholdsSecrets()
+                        || Withholdings.endsAdministrator(stored.getText(), text, account);
         if (withholds) {
             edited.setWithholding(Withholdings.begun(stored));
         }
-        ConfigChange change =
-                change(
-                                ChangeConfigRequest.newBuilder()
-                                        .setUsers(edited)
-                                        .setDiscardCopies(discards),
-                                deadline)
-                        .toBuilder()
-                        .setWithholdsSecrets(withholds)
-                        .build();
+        var put =
+                ChangeConfigRequest.newBuilder()
+                        .setUsers(edited)
+                        .setDiscardCopies(request.getDiscardCopies() && isComplete);
+        ConfigChange.Builder change =
+                change(put, deadline).toBuilder().setWithholdsSecrets(withholds);
+        if (!text.equals(given)) {
+            change.setKeptUser(Users.parse(text).byKey(callerKey).orElseThrow().name());
+        }
         Set<String> names = UsersDocument.addedOrRemoved(stored.getText(), text);
-        return change.toBuilder()
-                .addAllNamedUsers(references.apply(policy -> policy.usersAmong(names)))
+        return change.addAllNamedUsers(references.apply(policy -> policy.usersAmong(names)))
                 .build();
+    }
+
+    /// Adds the caller's key to restored users that nobody could administer, as when the keys of
+    /// their administrators were withheld from the archive. It joins the restored user of the same
+    /// name, if there is one. No other key stays, because the restore may be meant to remove it.
+    String keepingCaller(String stored, String restored, String callerKey) {
+        Optional<User> caller = Users.parseOrEmpty(stored).byKey(callerKey);
+        Users users = Users.parse(restored);
+        if (caller.isEmpty()
+                || !localKeys.isEmpty()
+                || hasAdministrator(users)
+                || users.byKey(callerKey).isPresent()) {
+            return restored;
+        }
+        String name = caller.get().name();
+        ObjectNode present = (ObjectNode) UsersDocument.parse(stored).path("users").path(name);
+        List<JsonNode> key =
+                present.path("keys")
+                        .valueStream()
+                        .filter(each -> each.path("id").asText().equals(callerKey))
+                        .toList();
+        ObjectNode file = UsersDocument.parse(restored);
+        ObjectNode all = file.withObjectProperty("users");
+        all.putIfAbsent(name, present.without("keys"));
+        all.withObjectProperty(name).withArrayProperty("keys").addAll(key);
+        return file.toString();
     }
 
     void check(String before, String after) {
@@ -206,6 +236,7 @@ public record ConfigEditor(
             var _ =
                     putUsers(
                             PutUsersRequest.newBuilder().setDocument(file.toString()).build(),
+                            "",
                             deadline,
                             _ -> {},
                             (_, _) -> {},

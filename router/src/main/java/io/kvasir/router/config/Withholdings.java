@@ -1,26 +1,33 @@
 package io.kvasir.router.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.policy.ConditionKey;
+import io.kvasir.access.role.Role;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.access.user.UsersDocument;
+import io.kvasir.archive.format.ArchiveKeys;
 import io.kvasir.archive.format.ConfigCopies;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import io.kvasir.proto.internal.v1.Withholding;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,7 +40,10 @@ import java.util.stream.Stream;
 /// router can have the new secrets without it. It lists the secrets from before, and copies have
 /// only those. They still show every other change, so that a rebuild revives no removed key. Only
 /// an [ArchiveConfirmation] ends it.
-final class Withholdings {
+///
+/// A copy also has a fingerprint of each secret that it lacks, under a key that no archive gets. A
+/// server with older users can therefore tell which of its secrets are still valid.
+public final class Withholdings {
     /// Each of these is enough to choose the archive, or to gain the right to.
     private static final List<String> ADMINISTRATION =
             List.of(
@@ -44,31 +54,65 @@ final class Withholdings {
 
     private Withholdings() {}
 
-    /// Whether an edit leaves an administrator with no key that still administers. A rotation in
-    /// two steps always keeps one.
+    /// Whether an edit leaves an administrator with no credential that still administers. A
+    /// rotation in two steps always keeps one.
     static boolean endsAdministrator(String before, String after, Account account) {
         List<Set<String>> old;
         try {
-            old = administratorsSecrets(before.isBlank() ? UsersDocument.EMPTY : before, account);
+            old = administrators(before.isBlank() ? UsersDocument.EMPTY : before, account);
         } catch (InvalidArgumentException unreadable) {
             return true;
         }
         Set<String> kept =
-                administratorsSecrets(after, account).stream()
+                administrators(after, account).stream()
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet());
-        return old.stream().anyMatch(secrets -> Collections.disjoint(kept, secrets));
+        return old.stream().anyMatch(credentials -> Collections.disjoint(kept, credentials));
     }
 
-    private static List<Set<String>> administratorsSecrets(String text, Account account) {
+    /// Returns the credentials of each administrator. Those of a role are the users and the tokens
+    /// that it trusts, and the session keys, with which its sessions can be made.
+    private static List<Set<String>> administrators(String text, Account account) {
         Users users = Users.parse(text);
-        return users.all().stream()
-                .filter(user -> !user.keyIds().isEmpty() && mayAdminister(user, account))
-                .map(user ->
+        ObjectNode file = UsersDocument.parse(text);
+        List<Set<String>> all = new ArrayList<>();
+        Set<String> trusted = new HashSet<>();
+        for (Role role : users.roles().all()) {
+            JsonNode definition = file.path("roles").path(role.name());
+            List<String> subjects = texts(definition.path("subject")).toList();
+            if (Stream.concat(Stream.of(""), subjects.stream())
+                    .anyMatch(subject ->
+                            mayAdminister(
+                                    new User(role.identity("any", subject), List.of()), account))) {
+                trusted.addAll(role.users());
+                all.add(texts(file.path("sessionKeys")).collect(Collectors.toSet()));
+                JsonNode issuer = file.path("issuers").path(definition.path("issuer").asText());
+                trustedTokens(role, issuer, subjects).map(Set::of).forEach(all::add);
+            }
+        }
+        for (User user : users.all()) {
+            if (!user.keyIds().isEmpty()
+                    && (trusted.contains(user.name()) || mayAdminister(user, account))) {
+                all.add(
                         user.keyIds().stream()
                                 .map(id -> id + " " + users.secrets().get(id))
-                                .collect(Collectors.toSet()))
-                .toList();
+                                .collect(Collectors.toSet()));
+            }
+        }
+        return all;
+    }
+
+    /// Each value that a role accepts for a claim may stand for another person.
+    private static Stream<String> trustedTokens(Role role, JsonNode issuer, List<String> subjects) {
+        Map<String, List<String>> claims = new TreeMap<>(role.patterns());
+        claims.merge("sub", subjects, (_, own) -> own);
+        String trust =
+                List.of(role.name(), issuer.path("url"), issuer.path("keysUrl"), claims.keySet())
+                        .toString();
+        return claims.entrySet().stream()
+                .flatMap(claim ->
+                        claim.getValue().stream()
+                                .map(value -> trust + claim.getKey() + "=" + value));
     }
 
     private static boolean mayAdminister(User user, Account account) {
@@ -86,53 +130,122 @@ final class Withholdings {
         if (before.hasWithholding()) {
             return before.getWithholding();
         }
-        ObjectNode file = UsersDocument.parse(before.getText());
-        Stream<JsonNode> secrets =
-                Stream.of(
-                                file.path("users")
-                                        .valueStream()
-                                        .flatMap(user -> user.path("keys").valueStream())
-                                        .map(key -> key.path("secret")),
-                                sessionKeys(file),
-                                Stream.of(file.path("console").path("clientSecret")))
-                        .flatMap(each -> each);
         return Withholding.newBuilder()
-                .addAllKnown(secrets.map(Withholdings::hash).toList())
+                .setKey(ArchiveKeys.generate())
+                .addAllKnown(
+                        secrets(UsersDocument.parse(before.getText())).map(Secret::hash).toList())
                 .build();
     }
 
     /// Returns the users as an archive may have them.
-    static ConfigDocument archivable(ConfigDocument users) {
+    public static ConfigDocument archivable(ConfigDocument users) {
         if (!users.hasWithholding()) {
             return users;
         }
-        Set<Long> known = Set.copyOf(users.getWithholding().getKnownList());
-        Predicate<JsonNode> isNew = secret -> !known.contains(hash(secret));
+        Withholding.Builder withholding =
+                users.getWithholding().toBuilder().clearKey().clearWithheld();
+        Set<Long> known = Set.copyOf(withholding.getKnownList());
         ObjectNode file = UsersDocument.parse(users.getText());
-        for (JsonNode user : file.path("users")) {
-            var _ = Iterables.removeIf(user.path("keys"), key -> isNew.test(key.path("secret")));
+        for (Secret secret : secrets(file).filter(each -> !known.contains(each.hash())).toList()) {
+            withholding.addWithheld(secret.fingerprint(users.getWithholding()));
+            secret.removeFrom(file);
         }
-        if (file.has("sessionKeys")) {
-            // It is one text, or a list that must not be empty.
-            List<JsonNode> kept = sessionKeys(file).filter(isNew.negate()).toList();
-            file.putArray("sessionKeys").addAll(kept);
-            if (kept.isEmpty()) {
-                file.withArrayProperty("sessionKeys").add(ConfigCopies.WITHHELD);
+        if (file.get("sessionKeys") instanceof ArrayNode keys && keys.isEmpty()) {
+            keys.add(ConfigCopies.WITHHELD);
+        }
+        return users.toBuilder().setText(file.toString()).setWithholding(withholding).build();
+    }
+
+    /// Gives an archive's users those of their withheld secrets that an earlier version has.
+    ///
+    /// @return users whose withholding lists the secrets that are still missing
+    public static ConfigDocument completed(ConfigDocument archived, ConfigDocument earlier) {
+        if (!archived.hasWithholding()) {
+            return archived;
+        }
+        Set<Long> missing = new LinkedHashSet<>(archived.getWithholding().getWithheldList());
+        ObjectNode file = UsersDocument.parse(archived.getText());
+        for (Secret secret : secrets(UsersDocument.parse(earlier.getText())).toList().reversed()) {
+            if (missing.remove(secret.fingerprint(earlier.getWithholding()))) {
+                secret.addTo(file);
             }
         }
-        if (file.get("console") instanceof ObjectNode console
-                && isNew.test(console.path("clientSecret"))) {
-            console.remove("clientSecret");
+        var withholding =
+                archived.getWithholding().toBuilder()
+                        .setKey(ArchiveKeys.generate())
+                        .clearWithheld()
+                        .addAllWithheld(missing);
+        return archived.toBuilder().setText(file.toString()).setWithholding(withholding).build();
+    }
+
+    /// A member of the users file that holds a secret, or an element of that member.
+    ///
+    /// @param user the owner of an access key; otherwise empty
+    private record Secret(String user, String member, JsonNode value) {
+        long hash() {
+            String text = (value.isObject() ? value.path("secret") : value).asText();
+            return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asLong();
         }
-        return users.toBuilder().setText(file.toString()).build();
+
+        long fingerprint(Withholding withholding) {
+            return Hashing.sha256()
+                    .newHasher()
+                    .putBytes(withholding.getKey().toByteArray())
+                    .putString(List.of(user, member, value).toString(), StandardCharsets.UTF_8)
+                    .hash()
+                    .asLong();
+        }
+
+        void removeFrom(ObjectNode file) {
+            if (member.equals("clientSecret")) {
+                file.withObjectProperty("console").remove(member);
+            } else {
+                var _ = Iterables.removeIf(list(file), value::equals);
+            }
+        }
+
+        /// The first session key signs, and a withheld one is newer than the others.
+        void addTo(ObjectNode file) {
+            if (member.equals("clientSecret")) {
+                file.withObjectProperty("console").set(member, value);
+            } else {
+                list(file).insert(0, value);
+            }
+        }
+
+        private ArrayNode list(ObjectNode file) {
+            ObjectNode parent =
+                    user.isEmpty()
+                            ? file
+                            : file.withObjectProperty("users").withObjectProperty(user);
+            List<JsonNode> present = elements(parent.path(member)).toList();
+            return parent.putArray(member).addAll(present);
+        }
     }
 
-    private static Stream<JsonNode> sessionKeys(ObjectNode file) {
-        JsonNode keys = file.path("sessionKeys");
-        return keys.isArray() ? keys.valueStream() : Stream.of(keys);
+    private static Stream<Secret> secrets(ObjectNode file) {
+        return Stream.of(
+                        file.path("users")
+                                .propertyStream()
+                                .flatMap(user ->
+                                        user.getValue()
+                                                .path("keys")
+                                                .valueStream()
+                                                .map(key ->
+                                                        new Secret(user.getKey(), "keys", key))),
+                        elements(file.path("sessionKeys"))
+                                .map(key -> new Secret("", "sessionKeys", key)),
+                        elements(file.path("console").path("clientSecret"))
+                                .map(text -> new Secret("", "clientSecret", text)))
+                .flatMap(each -> each);
     }
 
-    private static long hash(JsonNode secret) {
-        return Hashing.sha256().hashString(secret.asText(), StandardCharsets.UTF_8).asLong();
+    /// A single value may stand for a list.
+    private static Stream<JsonNode> elements(JsonNode node) {
+        return node.isArray() || node.isMissingNode() ? node.valueStream() : Stream.of(node);
+    }
+
+    private static Stream<String> texts(JsonNode node) {
+        return elements(node).map(JsonNode::asText);
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.proto.v1.ChangeSettingsRequest;
 import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.PutUsersRequest;
@@ -32,10 +33,7 @@ public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher
                 .blocking(
                         ConfigurationGrpc.getListSettingsMethod(),
                         (_, caller) -> enabled().settings(caller.deadline()))
-                .blocking(
-                        ConfigurationGrpc.getChangeSettingsMethod(),
-                        (request, caller) ->
-                                enabled().changeSettings(request, caller.deadline(), audit(caller)))
+                .blocking(ConfigurationGrpc.getChangeSettingsMethod(), this::changeSettings)
                 .build();
     }
 
@@ -43,10 +41,19 @@ public record ConfigurationService(Optional<ConfigEditor> editor, CallDispatcher
         return enabled()
                 .putUsers(
                         request,
+                        caller.principal(),
                         caller.deadline(),
                         audit(caller),
                         DenyReview.of(caller.guard()).orElseThrow()::checkUsers,
                         ((RequestGuard) caller.guard())::inResourcePolicies);
+    }
+
+    private ConfigChange changeSettings(ChangeSettingsRequest request, Caller caller) {
+        ConfigEditor enabled = enabled();
+        if (request.getRestores()) {
+            ((RequestGuard) caller.guard()).recheck(MethodRules.RESTORE);
+        }
+        return enabled.changeSettings(request, caller.deadline(), audit(caller));
     }
 
     private ConfigEditor enabled() {

@@ -59,6 +59,10 @@ import java.util.stream.Stream;
 
 /// The permissions that each gRPC method needs. A method without a rule is denied.
 final class MethodRules {
+    /// A request that claims to restore is not checked for a Deny that cannot apply. No router can
+    /// verify that claim, so it is reserved for callers who could remove every Deny.
+    static final Permission RESTORE = Permission.kvasir("PutUsers", Resource.ACCOUNT);
+
     /// The time at which a method is authorized.
     enum Check {
         /// In the data plane, for each request.
@@ -509,6 +513,9 @@ final class MethodRules {
                     Permission.dynamoDb(
                             change.hasPolicy() ? "PutResourcePolicy" : "DeleteResourcePolicy",
                             change.hasStream() ? table.streams() : table));
+            if (change.getRestores()) {
+                needed.add(RESTORE);
+            }
         }
         UpdateTableRequest.Builder rest =
                 request.toBuilder()

@@ -1,5 +1,6 @@
 package io.kvasir.router.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.access.policy.Account;
@@ -90,5 +91,22 @@ class ConfigEditorTest {
         assertThatThrownBy(() ->
                         check(ADMIN.replace("ann-1", "a".repeat(ConfigEditor.USERS_BYTES_MAX))))
                 .hasMessageContaining("at most 1000000");
+    }
+
+    @Test
+    void aRestoreThatLeavesNoAdministratorKeepsOnlyTheCallersKey() {
+        var editor =
+                new ConfigEditor(null, null, Account.DEFAULT, Set.of(), PrivateFiles.NONE, null);
+        String present =
+                ADMIN.replace("}],", "}, {\"id\": \"ann-2\", \"secret\": \"fedcba9876543210\"}],");
+        String withheld = ADMIN.replaceFirst("\\[\\{.*?}]", "[]");
+        for (String restored : List.of(withheld, withheld.replace("ann", "bob"))) {
+            String kept = editor.keepingCaller(present, restored, "ann-2");
+
+            editor.check(present, kept);
+            assertThat(Users.parse(kept).secrets()).containsOnlyKeys("ann-2");
+        }
+        String complete = ADMIN.replace("ann", "bob");
+        assertThat(editor.keepingCaller(present, complete, "ann-2")).isEqualTo(complete);
     }
 }

@@ -11,6 +11,7 @@ import io.kvasir.archive.store.MemoryObjectStore;
 import io.kvasir.proto.internal.v1.ClusterConfig;
 import io.kvasir.proto.internal.v1.ConfigDocument;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -102,5 +103,76 @@ class WithholdingsTest {
                 Users.parse(ConfigCopies.newest(store, 0).orElseThrow().getUsers().getText());
         assertThat(restored.secrets()).containsOnlyKeys("kept");
         assertThat(restored.named("ops")).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    'Action':'*'      | 'Action':'dynamodb:*'           | true
+                    ['ann','bob']     | ['ann']                         | true
+                    ['red','blue']    | ['red']                         | true
+                    'claims':{        | 'claims':{'site':'a',           | true
+                    id.example        | other.example                   | true
+                    'users':['shop']  | 'users':['till']                | true
+                    oldold            | newnew                          | true
+                    'sessionKeys':['a | 'sessionKeys':['b               | true
+                    ['ann','bob']     | ['ann','bob','cy']              | false
+                    ['red','blue']    | ['red','blue','green']          | false
+                    'sessionKeys':[   | 'sessionKeys':['cccccccccccccccccccccccccccccccc', | false
+                    """)
+    void beginsWhenSomebodyLosesAnAdministratorsRole(String old, String next, boolean begins) {
+        String before =
+                file(
+                        user("shop", "dynamodb:*", "old")
+                                + ","
+                                + user("till", "dynamodb:*", "till"),
+                        """
+                        ,'sessionKeys':['aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa'],'issuers':{'i':{'url':'https://id.example'}},
+                        'roles':{'r':{'issuer':'i','audience':'k','subject':['ann','bob'],'claims':{'team':['red','blue']},
+                        'users':['shop'],'policies':{'p':{'Statement':{'Effect':'Allow','Action':'*','Resource':'*'}}}}}
+                        """);
+        String after = before.replace(old.replace('\'', '"'), next.replace('\'', '"'));
+        UnaryOperator<String> demoted =
+                text -> text.replace("\"Action\":\"*\"", "\"Action\":\"dynamodb:*\"");
+
+        assertThat(after).isNotEqualTo(before);
+        assertThat(Withholdings.endsAdministrator(before, after, Account.DEFAULT))
+                .isEqualTo(begins);
+        assertThat(
+                        Withholdings.endsAdministrator(
+                                demoted.apply(before), demoted.apply(after), Account.DEFAULT))
+                .isFalse();
+    }
+
+    @Test
+    void anEarlierVersionCompletesACopyWithTheSecretsThatAreStillValid() {
+        ConfigDocument before =
+                ConfigDocument.newBuilder().setText(file(user("ops", "*", "old"), "")).build();
+        String session = ",'sessionKeys':[%s]".formatted(secret("session"));
+        ConfigDocument survivor =
+                before.toBuilder()
+                        .setWithholding(Withholdings.begun(before))
+                        .setText(file(user("ops", "*", "kept removed replaced"), session))
+                        .build();
+        ConfigDocument newest =
+                survivor.toBuilder()
+                        .setText(
+                                file(user("ops", "*", "kept replaced"), session)
+                                        .replace("replacedreplaced", "another"))
+                        .build();
+        ConfigDocument copy = Withholdings.archivable(newest);
+
+        ConfigDocument completed = Withholdings.completed(copy, survivor);
+
+        assertThat(copy.getWithholding().getKey()).isEmpty();
+        assertThat(completed.getText())
+                .contains("keptkept", "sessionsession")
+                .doesNotContain("removed", "replaced");
+        assertThat(completed.getWithholding().getWithheldCount()).isOne();
+        assertThat(Withholdings.archivable(completed).getText())
+                .doesNotContain("kept", "sessionsession");
     }
 }

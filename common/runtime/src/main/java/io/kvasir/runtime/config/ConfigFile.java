@@ -39,7 +39,7 @@ public record ConfigFile(Path path) {
     }
 
     /// Replaces the file atomically and durably, so that a power failure revives no removed key.
-    void write(ClusterConfig config) throws IOException {
+    public void write(ClusterConfig config) throws IOException {
         byte[] body = config.toByteArray();
         ByteBuffer bytes =
                 ByteBuffer.allocate(HEADER_BYTES + body.length)
