@@ -113,6 +113,10 @@ public final class BackupStore {
         return new BackupStore(store, keys, objectBytes, beforeWrite, readAhead, rule);
     }
 
+    public String location() {
+        return store.toString();
+    }
+
     public ReadAhead readAhead() {
         return readAhead;
     }

@@ -50,7 +50,9 @@ final class StateCopier {
     /// itself.
     private ClusterConfig carried = ClusterConfig.getDefaultInstance();
 
-    private long carriedHistory;
+    /// Its history and location. Another archive may belong to a former administrator.
+    private List<?> carriedFor = List.of();
+
     private long adoptedHistory;
     private Optional<AbandonedTables> abandoned = Optional.empty();
     private long archivedHistory;
@@ -162,9 +164,10 @@ final class StateCopier {
     ///
     /// @return false if a newer copy has a retired key, and stays the newest
     private boolean write(BackupStore store, ClusterConfig config, MarkStateResponse state) {
-        if (!state.getRecovered() || carriedHistory != state.getHistory()) {
+        List<?> target = List.of(state.getHistory(), store.location());
+        if (!state.getRecovered() || !carriedFor.equals(target)) {
             carried = ClusterConfig.getDefaultInstance();
-            carriedHistory = state.getHistory();
+            carriedFor = target;
         }
         Optional<ClusterConfig> copy =
                 state.getRecovered()

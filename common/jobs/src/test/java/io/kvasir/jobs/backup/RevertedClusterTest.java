@@ -525,6 +525,22 @@ class RevertedClusterTest {
                 .contains(changed.setUsers(users(40).getUsers()).build());
     }
 
+    @Test
+    void theNewerUsersOfOneArchiveReachNoOther() {
+        archiveState(map(50, TABLE));
+        map = map(20, "Invoices");
+        StateCopier copier = copier(newHistory().setRecovered(true).setSettingsVersion(1000));
+        copier.copy(map, users(15), () -> store);
+        var other =
+                new BackupStore(
+                        new MemoryObjectStore(), ArchiveKeys.of(List.of(ArchiveKeys.generate())));
+        ClusterConfig.Builder changed = users(15).toBuilder();
+        changed.getSettingsBuilder().setVersion(1000);
+        copier.copy(map, changed.build(), () -> other);
+
+        assertThat(ConfigCopies.newest(other, CLUSTER)).contains(changed.build());
+    }
+
     /// Copies a map and users in the first history.
     private void archiveState(ClusterMap abandoned) {
         copier(MarkStateResponse.newBuilder().setMarker(5).setMapVersion(50).setUsersVersion(40))
