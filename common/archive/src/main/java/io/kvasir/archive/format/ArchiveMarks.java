@@ -125,6 +125,12 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
         return required.stream().filter(id -> !own.contains(id)).findFirst();
     }
 
+    /// Whether the cluster encrypts here, as a store without keys sees it. A writer of the archive
+    /// can delete a claim unnoticed, but a rebuild needs the setup.
+    public boolean showKey(Listing marks) {
+        return marks.hasSetup() || missingKey(marks).isPresent();
+    }
+
     /// Whether a later claim has replaced the store's first key.
     public boolean encryptsWithOldKey(Listing marks) {
         String key = archive.keyIds().getFirst();
@@ -214,6 +220,19 @@ public record ArchiveMarks(BackupStore archive, long cluster) {
     public Optional<ArchivedSetup> findCurrentSetup() {
         try {
             return Optional.of(readCurrentSetup());
+        } catch (CorruptArchiveException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Returns the cluster that this one has replaced, if a readable setup names one.
+    public Optional<Long> predecessor() {
+        try {
+            return Optional.of(list())
+                    .filter(Listing::hasSetup)
+                    .map(_ -> readSetup().getSetup())
+                    .filter(setup -> setup.hasRebuild() && !setup.getRebuild().getIsCopy())
+                    .map(setup -> setup.getRebuild().getSourceCluster());
         } catch (CorruptArchiveException _) {
             return Optional.empty();
         }

@@ -16,8 +16,10 @@ import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.routing.Caller;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -211,7 +213,9 @@ public final class OnDemandBackups {
         // The other cluster may use the archive without a key.
         possibleOwners(context.store(backup.getArchive()).with(PlainObjects.ALL), backup.getId())
                 .stream()
-                .filter(owner -> owner != context.tables().cluster() && owner != predecessor)
+                .filter(owner ->
+                        owner != context.tables().cluster()
+                                && !lineage(predecessor).contains(owner))
                 .findFirst()
                 .ifPresent(owner -> {
                     throw new RequestFailedException(
@@ -219,6 +223,16 @@ public final class OnDemandBackups {
                             "backup %s may belong to cluster %s, which shares the archive; delete it there, or with `kvasir backup delete %1$s --of-other-cluster`"
                                     .formatted(backup.getId(), new ClusterId(owner)));
                 });
+    }
+
+    /// Returns a cluster, the one that it has replaced, and so on.
+    private Set<Long> lineage(long newest) {
+        Set<Long> clusters = new HashSet<>();
+        Optional<Long> next = Optional.of(newest).filter(cluster -> cluster != 0);
+        while (next.isPresent() && clusters.add(next.get())) {
+            next = new ArchiveMarks(context.store(""), next.get()).predecessor();
+        }
+        return clusters;
     }
 
     /// Release 0.6.0 recorded no owner, so its backups may be any cluster's unless the table is

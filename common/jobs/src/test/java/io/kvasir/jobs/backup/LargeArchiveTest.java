@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.archive.format.ArchiveKeys;
+import io.kvasir.archive.format.ArchiveMarks;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.archive.format.BackupStore;
 import io.kvasir.archive.format.MapCopies;
@@ -11,6 +12,7 @@ import io.kvasir.archive.format.Span;
 import io.kvasir.archive.format.TableArchive;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.proto.internal.v1.ArchivedSetup;
 import io.kvasir.proto.internal.v1.BackupManifest;
 import io.kvasir.proto.internal.v1.RecoveryManifest;
 import io.kvasir.proto.v1.Backup;
@@ -201,5 +203,34 @@ class LargeArchiveTest {
                     .hasMessageContainingAll("cluster 0000000000000007", "--of-other-cluster");
             backups.requireOwn(backups.describe(id), 7);
         }
+    }
+
+    @Test
+    void aClusterOwnsTheBackupsOfAllThatItHasReplaced() {
+        var store = new BackupStore(bucket, ArchiveKeys.of(List.of(ArchiveKeys.generate())));
+        var backups =
+                new OnDemandBackups(
+                        new BackupContext(
+                                context.tables(),
+                                null,
+                                context.jobs(),
+                                new TreeMap<>(Map.of("main", store)),
+                                context.random(),
+                                context.interval(),
+                                _ -> 1));
+        BackupManifest.Builder manifest = BackupManifest.newBuilder().setCluster(7);
+        String id = BackupCatalog.newId(1, context.random());
+        manifest.getBackupBuilder().setId(id);
+        new BackupCatalog(store).commit(manifest.build());
+        ArchivedSetup.Builder second = ArchivedSetup.newBuilder();
+        var rebuild = second.getSetupBuilder().getRebuildBuilder().setSourceCluster(7);
+        new ArchiveMarks(store, 8).writeSetup(second.build());
+
+        backups.requireOwn(backups.describe(id), 8);
+
+        rebuild.setIsCopy(true);
+        new ArchiveMarks(store, 8).writeSetup(second.build());
+        assertThatThrownBy(() -> backups.requireOwn(backups.describe(id), 8))
+                .hasMessageContaining("--of-other-cluster");
     }
 }
