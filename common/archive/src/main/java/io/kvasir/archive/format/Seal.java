@@ -54,19 +54,14 @@ public final class Seal {
         try {
             return Stream.of("backups/", "recovery/")
                             .anyMatch(directory -> !archive.listFirst(directory, 1).isEmpty())
-                    && ArchiveMarks.all(archive).stream().noneMatch(Seal::hasKey);
+                    && ArchiveMarks.all(archive).stream()
+                            .noneMatch(marks -> marks.showKey(marks.list()));
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof NoSuchBucketException) {
                 return false;
             }
             throw e;
         }
-    }
-
-    /// A writer of the archive can delete a claim unnoticed, but a rebuild needs the setup.
-    private static boolean hasKey(ArchiveMarks marks) {
-        ArchiveMarks.Listing listing = marks.list();
-        return listing.hasSetup() || marks.missingKey(listing).isPresent();
     }
 
     /// Adds a page with the next objects to a seal. Safe to repeat.

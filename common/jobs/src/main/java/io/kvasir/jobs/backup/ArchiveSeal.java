@@ -31,19 +31,22 @@ import java.util.function.LongSupplier;
 /// and so have its own objects sealed. The job table says it, for each location and name:
 ///
 /// - `UNKNOWN`: this cluster has not used it without a key, or only under release 0.6.0. Routers
-///   with a key accept only sealed objects. Only an operator starts the job.
-/// - `PLAIN`: a router without a key has written to it, or has found backups there. The first
-///   router that has a key starts the job.
+///   with a key record that, and accept only sealed objects. Only an operator starts the job.
+/// - `PLAIN`: a router without a key has written to it, or has found backups there, before any had
+///   a key. The first router that has one starts the job.
 /// - `SEALING`: routers without a key fail their writes. The job waits until they have noticed
 ///   that, and then lists the archive.
-/// - `SEALED`: routers accept only sealed objects. Only an operator starts the job again. If the
-///   key is given up, and its claim is deleted, the archive becomes `PLAIN` again.
+/// - `SEALED`: routers accept only sealed objects. Only an operator starts the job again.
 ///
-/// A location that is first used with a key is `PLAIN` only if it has the identity of a `PLAIN`
-/// archive of the same name, and so was copied from that one. This is decided once.
+/// A router without a key never changes what one with a key has recorded. It may only lack its key
+/// file, and a writer of the archive can delete the claim that would stop it.
+///
+/// A location that is first used with a key is `PLAIN` only if no location of that name has had a
+/// key, and it has the identity of one, and so was copied from there.
 ///
 /// While `PLAIN` and `SEALING`, all objects are accepted, as they were before the key. Invariant:
 /// every write without a key that has succeeded is sealed, because it is checked again afterwards.
+/// The exception is a write long after the key, which was then given up.
 final class ArchiveSeal implements PlainObjects {
     static final String KIND = "seal";
 
@@ -63,7 +66,7 @@ final class ArchiveSeal implements PlainObjects {
     private final boolean isWaived;
     private final LongSupplier nanoTime;
     private volatile Optional<Read> cached = Optional.empty();
-    private volatile boolean isMoveDecided;
+
     private volatile boolean hasWritten;
 
     /// Whether the cluster had the level of seals when [#poll] last looked for backups.
@@ -130,22 +133,29 @@ final class ArchiveSeal implements PlainObjects {
         if (name.startsWith(MapCopies.ROOT)) {
             return;
         }
-        if (state().getStage() != Stage.PLAIN) {
+        if (lacksRecord()) {
             ArchiveMarks.Listing marks = marks().list();
-            if (isFenced() || marks().missingKey(marks).isPresent()) {
-                String message =
-                        "the archive " + archive + " now has a key, which this write lacks";
-                throw new UncheckedIOException(message, new IOException(message));
-            }
-            recordPlain(marks);
-            checkWrite(name);
-        } else if (!hasWritten) {
+            requireNoKey(marks().showKey(marks));
+            record(Stage.PLAIN, marks.identity());
+        } else if (!hasWritten
+                && state().getStage() == Stage.PLAIN
+                && state().getIdentity().isEmpty()) {
             // The archive may have got its identity only for this write.
-            if (state().getIdentity().isEmpty()) {
-                recordPlain(marks().list());
-            }
-            hasWritten = true;
+            replace(Stage.PLAIN);
         }
+        hasWritten = true;
+        requireNoKey(state().getStage() != Stage.PLAIN && isFenced());
+    }
+
+    private void requireNoKey(boolean hasKey) {
+        if (hasKey) {
+            String message = "the archive " + archive + " now has a key, which this write lacks";
+            throw new UncheckedIOException(message, new IOException(message));
+        }
+    }
+
+    private boolean lacksRecord() {
+        return state().equals(SealState.getDefaultInstance());
     }
 
     private boolean isFenced() {
@@ -156,46 +166,47 @@ final class ArchiveSeal implements PlainObjects {
         return new ArchiveMarks(store, cluster.getAsLong());
     }
 
-    /// Replaces the record instead of updating it, which would make a job due that only routers
-    /// with a key can run.
-    private void recordPlain(ArchiveMarks.Listing marks) {
+    /// Replaces a record of one stage by a `PLAIN` one. An update would make a job due that only
+    /// routers with a key can run.
+    private void replace(Stage expected) {
+        String identity = marks().list().identity();
         cached = Optional.empty();
-        boolean isRecorded =
-                state().getStage() == Stage.PLAIN && state().getIdentity().equals(marks.identity());
-        if (!isRecorded && !isFenced()) {
+        if (state().getStage() == expected) {
             jobs.delete(KIND, id);
+            record(Stage.PLAIN, identity);
         }
-        record(Stage.PLAIN, marks.identity());
     }
 
+    /// Does nothing if there is a record.
     private void record(Stage stage, String identity) {
-        jobs.record(KIND, id, SealState.newBuilder().setStage(stage).setIdentity(identity).build());
+        long startedAtMs = stage == Stage.PLAIN ? 0 : jobs.now().toEpochMilli();
+        jobs.record(
+                KIND,
+                id,
+                SealState.newBuilder()
+                        .setStage(stage)
+                        .setIdentity(identity)
+                        .setStartedAtMs(startedAtMs)
+                        .build());
         cached = Optional.empty();
     }
 
-    /// Returns the state after deciding whether a new location continues a `PLAIN` archive. A seal
-    /// at any location ends that for all of them, because their records stay.
+    /// Returns the state after recording the first use with a key.
     private SealState keyedState() {
-        if (isMoveDecided || state().getStage() != Stage.UNKNOWN || cluster.getAsLong() == 0) {
-            return state();
-        }
-        List<SealState> others =
-                jobs.list(KIND, "").stream()
-                        .filter(job -> job.id().endsWith("/" + archive))
-                        .map(job -> job.state(SealState.parser()))
-                        .toList();
-        if (!others.isEmpty()) {
-            String identity = marks().list().identity();
-            List<Stage> stages =
-                    others.stream()
-                            .filter(other ->
-                                    !identity.isEmpty() && other.getIdentity().equals(identity))
-                            .map(SealState::getStage)
-                            .distinct()
+        if (lacksRecord() && cluster.getAsLong() != 0) {
+            List<SealState> others =
+                    jobs.list(KIND, "").stream()
+                            .filter(job -> job.id().endsWith("/" + archive))
+                            .map(job -> job.state(SealState.parser()))
                             .toList();
-            record(stages.equals(List.of(Stage.PLAIN)) ? Stage.PLAIN : Stage.UNKNOWN, identity);
+            String identity = others.isEmpty() ? "" : marks().list().identity();
+            boolean isMoved =
+                    !identity.isEmpty()
+                            && others.stream().allMatch(other -> other.getStage() == Stage.PLAIN)
+                            && others.stream()
+                                    .anyMatch(other -> other.getIdentity().equals(identity));
+            record(isMoved ? Stage.PLAIN : Stage.UNKNOWN, identity);
         }
-        isMoveDecided = true;
         return state();
     }
 
@@ -216,10 +227,7 @@ final class ArchiveSeal implements PlainObjects {
             return;
         }
         if (Seal.hasBackupsAndNoKey(store)) {
-            if (isFenced()) {
-                return;
-            }
-            recordPlain(marks().list());
+            record(Stage.PLAIN, marks().list().identity());
         }
         searchedWithSeals = hasSeals;
     }
@@ -229,7 +237,7 @@ final class ArchiveSeal implements PlainObjects {
         if (jobs.supports(Level.SEALED_ARCHIVES)) {
             begin(true);
         } else {
-            recordPlain(marks().list());
+            replace(Stage.UNKNOWN);
         }
     }
 
@@ -247,9 +255,8 @@ final class ArchiveSeal implements PlainObjects {
                     SealState state = job.state(SealState.parser());
                     boolean isPlain = state.getStage() == Stage.PLAIN;
                     return isPlain || (isRequested && state.getStage() != Stage.SEALING)
-                            ? begun.setAwaitsWriters(isPlain)
-                                    .setIdentity(state.getIdentity())
-                                    .build()
+                            ? begun.setAwaitsWriters(isPlain).build()
+
                             // An update makes the job due at once, so its wait starts anew.
                             : state.toBuilder()
                                     .setAwaitsWriters(state.getStage() == Stage.SEALING)

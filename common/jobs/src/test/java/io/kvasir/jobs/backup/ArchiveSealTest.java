@@ -173,22 +173,44 @@ class ArchiveSealTest {
         assertRejected(1);
     }
 
-    @Test
-    void sealsAgainAfterAKeyWasGivenUp() {
-        backUp(keyless, 1);
+    /// A writer of the archive can delete the key's claim, which lets such a router write.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRouterWithoutTheKeyNeverReopensAnArchive(boolean wasSealed) {
+        if (wasSealed) {
+            backUp(keyless, 1);
+        }
         work(9);
-        ArchiveMarks marks = new ArchiveMarks(keyed(), CLUSTER);
-        var _ = marks.claim(marks.list());
         seconds += 3600;
-        assertThatThrownBy(() -> backUp(keyless, 2)).hasMessageContaining("now has a key");
-
-        objects.list("maps/").forEach(claim -> objects.delete(claim.key()));
-        backUp(keyless, 2);
+        backUp(stranger, 2);
+        router(ArchiveKeys.NONE).poll();
+        backUp(keyless, 3);
         work(9);
-        backUp(stranger, 3);
+        assertRejected(2);
 
-        assertAccepted(2);
-        assertRejected(3);
+        seal.request();
+        work(9);
+        assertAccepted(3);
+    }
+
+    @Test
+    void aPlantedIdentityDoesNotReopenAnArchiveThatHadAKey() throws IOException {
+        identifyAndBackUp();
+        MemoryObjectStore plain = objects;
+        move("nothing/");
+        work(9);
+        objects = plain;
+        move("");
+        work(9);
+
+        assertRejected(1);
+    }
+
+    @Test
+    void aRouterWithoutTheKeyFailsInAnArchiveThatWasEmpty() {
+        work(1);
+
+        assertThatThrownBy(() -> backUp(keyless, 1)).hasMessageContaining("now has a key");
     }
 
     /// Starts a router with the key at a new location, which has a copy of some objects.
