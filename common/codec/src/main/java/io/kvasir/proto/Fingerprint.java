@@ -22,12 +22,16 @@ public final class Fingerprint {
     private Fingerprint() {}
 
     /// Ignores the options for capacity reporting, which a router of another version may omit in a
-    /// retry.
+    /// retry, and the deadline.
     ///
     /// @throws InvalidArgumentException if the item of a put is malformed
     public static long of(WriteOperation write) {
         WriteOperation.Builder rest =
-                write.toBuilder().clearClientRequestToken().clearBlind().clearWithCollectionBytes();
+                write.toBuilder()
+                        .clearClientRequestToken()
+                        .clearBlind()
+                        .clearWithCollectionBytes()
+                        .clearDeadlineEarlierMicros();
         long values = 0;
         if (write.hasPut()) {
             values = item(write.getPut().getItem());

@@ -1,6 +1,7 @@
 package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.count.CountTracker;
@@ -44,7 +45,13 @@ import org.jspecify.annotations.Nullable;
 /// 12, which every replica ignores, because its last applied entry is 10. A new chain evaluates
 /// both increments again, as entry 13 after entry 10, and the counter becomes 7.
 final class EntryChain {
+    private static final int ENTRIES_PER_COMMIT = 4;
+
+    /// More would put a busy table's backlog into the log, ahead of other tables' writes.
+    private static final int FULL_ENTRIES_MAX = 4;
+
     final long term;
+    final BatchPacer pacer = new BatchPacer(ENTRIES_PER_COMMIT, FULL_ENTRIES_MAX);
     final Overlay overlay = new Overlay();
     private final CountTracker counting;
     private final LedPartition partition;
@@ -54,13 +61,14 @@ final class EntryChain {
 
     long last;
     int inFlight;
+    int bytesInFlight;
     boolean broken;
 
     /// Whether the latest entry reached a size limit.
     boolean full;
 
-    /// Whether another entry may be proposed while the latest is in flight.
-    boolean mayFollow;
+    /// Whether the next entry waits for the pacer, whose timer is set.
+    boolean waits;
 
     /// Whether an exclusive entry is in flight, which blocks all evaluation.
     boolean blocked;

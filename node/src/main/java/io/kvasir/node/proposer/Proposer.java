@@ -2,6 +2,7 @@ package io.kvasir.node.proposer;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Invariant;
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.model.cluster.Level;
@@ -20,6 +21,7 @@ import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +42,15 @@ import org.jspecify.annotations.Nullable;
 /// and a disk sync. With one write per entry and one entry at a time, that latency would limit a
 /// partition's throughput. The proposer instead evaluates all queued operations in order, against
 /// the store and the results of its own entries in flight, and proposes them as one entry (group
-/// commit). Operations accumulate while an entry is in flight, so batches grow with the load.
+/// commit). A [BatchPacer] spreads about four entries over the time of a commit. Operations
+/// accumulate between them, so batches grow with the load, but none waits for another's commit.
 ///
 /// It is in one of these states:
 ///
 /// - *Not leading*: it rejects all operations.
-/// - *Ready*: it proposes as soon as there is work. No entry is in flight, or only one that is
-///   *small* (at most four operations) or *full* (at a size limit). Waiting for such an entry would
-///   hardly improve the batching.
-/// - *Waiting*: two entries are in flight, or one that is neither small nor full.
+/// - *Ready*: it proposes as soon as there is work.
+/// - *Waiting*: operations collect until the pacer's wait is over or an entry has a result. That
+///   takes at most a quarter of a commit, or 1 ms, unless the entries in flight are at a limit.
 /// - *Blocked*: an exclusive entry, such as a split, is in flight, or is next and waits for the
 ///   entries before it.
 /// - *Broken*: an entry took no effect or has an unknown outcome, so later entries may rest on a
@@ -64,21 +67,20 @@ import org.jspecify.annotations.Nullable;
 /// - If an entry's outcome is unknown, each of its operations that changes the store reports an
 ///   unknown outcome. The others are rejected.
 ///
-/// Example: a put arrives at an idle partition and is proposed at once. So is a second, because the
-/// entry in flight is small. A hundred more arrive and wait, because two entries are in flight.
-/// When the first entry has been applied, the hundred become one entry. Later operations wait for
-/// that entry to be applied, and form the next batch.
+/// Example: commits take 40 ms. A put arrives at an idle partition and is proposed at once, and so
+/// are the next three. If puts keep arriving, the entries move apart until one begins every 10 ms,
+/// with all puts that have arrived since the one before.
 ///
 /// This class runs the loop: it follows leadership, decides when to propose, and completes or
 /// retries operations when their entry has a result. [ProposalQueue] orders the waiting work, and
 /// [EntryComposer] turns it into entries. `chain` and `composer` belong to the thread that runs the
 /// loop; `scheduled` admits only one such thread at a time.
 public final class Proposer {
-    private static final int ENTRIES_IN_FLIGHT_MAX = 2;
+    /// Only a log that has stalled for over a second reaches this limit.
+    private static final int ENTRIES_IN_FLIGHT_MAX = 32;
 
-    /// The next entry does not wait for one that has at most this many operations. So few show that
-    /// there is little load to batch, and waiting would make entries only 10% fuller.
-    private static final int FEW_OPERATIONS = 4;
+    /// No entry follows once this much is in flight.
+    private static final int BYTES_IN_FLIGHT_MAX = 3 << 20;
 
     private static final int EVALUATIONS_MAX = 4;
     private static final int ROUNDS_PER_TURN_MAX = 8;
@@ -101,11 +103,18 @@ public final class Proposer {
     private volatile DiskAdmission space = DiskAdmission.NONE;
     private @Nullable EntryChain chain;
 
+    /// An entry in the log.
+    ///
+    /// @param batch its number in the chain's pacer
+    private record Appended(InFlight inFlight, long batch, int bytes) {}
+
     /// A message to the loop from another thread.
     private sealed interface Event {
         record LeadershipChanged(Leadership leadership) implements Event {}
 
-        record Resolved(InFlight inFlight, AppendResult result) implements Event {}
+        record Resolved(Appended appended, AppendResult result) implements Event {}
+
+        record PacerTimer() implements Event {}
 
         record LockTimer() implements Event {}
 
@@ -152,6 +161,12 @@ public final class Proposer {
     /// @param wait null to reject writes to locked items at once
     public CompletableFuture<WriteOutcomes> submit(
             List<WriteCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
+        return submit(commands, _ -> deadlineNanos, wait);
+    }
+
+    /// @param deadlineNanos returns the deadline of the command at an index
+    public CompletableFuture<WriteOutcomes> submit(
+            List<WriteCommand> commands, IntToLongFunction deadlineNanos, @Nullable LockWait wait) {
         return submitted(commands, deadlineNanos, wait)
                 .thenApply(reply ->
                         new WriteOutcomes(
@@ -168,7 +183,7 @@ public final class Proposer {
     /// @param wait null to reject actions on locked items at once
     public CompletableFuture<StepReply> submit(
             LeaderCommand step, long deadlineNanos, @Nullable LockWait wait) {
-        return submitted(List.of(step), deadlineNanos, wait)
+        return submitted(List.of(step), _ -> deadlineNanos, wait)
                 .thenApply(reply ->
                         new StepReply(
                                 reply.outcomes().getFirst(),
@@ -179,13 +194,15 @@ public final class Proposer {
     /// @return completes with one outcome per command, never exceptionally
     public CompletableFuture<List<CommandOutcome>> load(
             List<LoadCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
-        return submitted(commands, deadlineNanos, wait)
+        return submitted(commands, _ -> deadlineNanos, wait)
                 .thenApply(
                         reply -> reply.outcomes().stream().map(WriteFailures::ofConflict).toList());
     }
 
     private CompletableFuture<Submission.Reply> submitted(
-            List<? extends LeaderCommand> commands, long deadlineNanos, @Nullable LockWait wait) {
+            List<? extends LeaderCommand> commands,
+            IntToLongFunction deadlineNanos,
+            @Nullable LockWait wait) {
         Submission submission = new Submission(commands, deadlineNanos, wait);
         if (!acceptsCommands()) {
             WriteOutcome failure =
@@ -234,7 +251,7 @@ public final class Proposer {
                         Optional.empty(),
                         WriteCommand.ReturnedAttributes.NONE,
                         false);
-        return new Submission(List.of(put), 0, null);
+        return new Submission(List.of(put), _ -> 0, null);
     }
 
     /// @return completes with whether the command took effect, never exceptionally
@@ -327,8 +344,9 @@ public final class Proposer {
         for (Event event = events.poll(); event != null; event = events.poll()) {
             switch (event) {
                 case Event.LeadershipChanged(Leadership leadership) -> onChanged(leadership);
-                case Event.Resolved(InFlight inFlight, AppendResult result) ->
-                        onResolved(inFlight, result);
+                case Event.Resolved(Appended appended, AppendResult result) ->
+                        onResolved(appended, result);
+                case Event.PacerTimer _ -> {}
                 case Event.LockTimer _ -> queue.onLockTimer(clock.nanos().getAsLong());
                 case Event.Prefetched _ -> queue.onPrefetched();
             }
@@ -337,7 +355,11 @@ public final class Proposer {
             queue.rejectAll();
             return false;
         }
-        if (!canPropose()) {
+        EntryChain current = chain;
+        if (current != null) {
+            current.waits = false;
+        }
+        if (!canPropose() || (current != null && waitsForPacer(current))) {
             return false;
         }
         try {
@@ -349,6 +371,17 @@ public final class Proposer {
             stopLeading();
         }
         return true;
+    }
+
+    private boolean waitsForPacer(EntryChain current) {
+        BatchPacer pacer = current.pacer;
+        long now = clock.nanos().getAsLong();
+        long wait = pacer.waitNanos(now);
+        if (wait > 0 && pacer.needsTimer(now, wait)) {
+            clock.timers().schedule(Duration.ofNanos(wait), () -> post(new Event.PacerTimer()));
+        }
+        current.waits = wait > 0;
+        return current.waits;
     }
 
     private boolean canPropose() {
@@ -363,8 +396,9 @@ public final class Proposer {
                 && !current.broken
                 && !current.blocked
                 && (current.inFlight == 0 || !queue.isExclusiveNext())
-                && (current.inFlight == 0
-                        || (current.mayFollow && current.inFlight < ENTRIES_IN_FLIGHT_MAX));
+                && !current.waits
+                && current.inFlight < ENTRIES_IN_FLIGHT_MAX
+                && current.bytesInFlight < BYTES_IN_FLIGHT_MAX;
     }
 
     private void onChanged(Leadership leadership) {
@@ -409,18 +443,24 @@ public final class Proposer {
             // Reject the entry and continue: it was never appended, so it has done no harm. Ending
             // the process would not help, because the next leader would evaluate the same work.
             partition.report(violation);
-            onResolved(inFlight, new AppendResult.Rejected("its entry violates an invariant"));
+            onResolved(
+                    new Appended(inFlight, 0, 0),
+                    new AppendResult.Rejected("its entry violates an invariant"));
             return;
         }
-        current.mayFollow = current.full || inFlight.operations().size() <= FEW_OPERATIONS;
         byte[] bytes = inFlight.entry().encode();
+        boolean full = current.full && inFlight.system() == null;
+        long batch =
+                current.pacer.begin(inFlight.proposedAtNanos(), inFlight.operations().size(), full);
+        current.bytesInFlight += bytes.length;
+        Appended appended = new Appended(inFlight, batch, bytes.length);
         metrics.batchOperations.record(inFlight.operations().size());
         metrics.entryBytes.record(bytes.length);
         var _ =
                 CommitSpans.append(log, partition.state().partition(), inFlight, bytes)
                         .whenComplete((result, failure) ->
                                 resolved(
-                                        inFlight,
+                                        appended,
                                         failure == null
                                                 ? result
                                                 : new AppendResult.Unknown(
@@ -430,18 +470,23 @@ public final class Proposer {
     /// If the proposer is otherwise idle, the thread that applied the entry also completes its
     /// operations. It must not run anything else: evaluation may read the disk, and the callbacks
     /// of a system command may be slow.
-    private void resolved(InFlight inFlight, AppendResult result) {
-        boolean alone = inFlight.system() == null && events.isEmpty() && !queue.hasArrivals();
+    private void resolved(Appended appended, AppendResult result) {
+        boolean alone =
+                appended.inFlight().system() == null && events.isEmpty() && !queue.hasArrivals();
         if (alone && scheduled.compareAndSet(false, true)) {
-            run(() -> onResolved(inFlight, result));
+            run(() -> onResolved(appended, result));
         } else {
-            post(new Event.Resolved(inFlight, result));
+            post(new Event.Resolved(appended, result));
         }
     }
 
-    private void onResolved(InFlight inFlight, AppendResult result) {
+    private void onResolved(Appended appended, AppendResult result) {
+        InFlight inFlight = appended.inFlight();
         EntryChain current = inFlight.chain();
         current.inFlight--;
+        current.bytesInFlight -= appended.bytes();
+        current.pacer.end(appended.batch());
+        current.waits = false;
         long tookNanos = clock.nanos().getAsLong() - inFlight.proposedAtNanos();
         inFlight.operations().forEach(each -> each.operation().replicated(tookNanos));
         switch (result) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The pending operations of one request. Its reply completes once every operation has an outcome.
@@ -99,14 +100,15 @@ final class Submission {
 
     Submission(
             List<? extends LeaderCommand> commands,
-            long deadlineNanos,
+            IntToLongFunction deadlineNanos,
             @Nullable LockWait lockWait) {
         this.lockWait = lockWait;
         outcomes = new CommandOutcome[commands.size()];
         waiting = commands.size();
         operations = new ArrayList<>(commands.size());
         for (int slot = 0; slot < commands.size(); slot++) {
-            operations.add(new Operation(commands.get(slot), deadlineNanos, this, slot));
+            operations.add(
+                    new Operation(commands.get(slot), deadlineNanos.applyAsLong(slot), this, slot));
         }
         if (commands.isEmpty()) {
             reply.complete(new Reply(List.of(), 0, 0));

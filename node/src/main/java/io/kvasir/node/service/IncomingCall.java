@@ -39,6 +39,18 @@ record IncomingCall(
         return nanos.getAsLong() + timeLeftNanos();
     }
 
+    /// Like [#deadlineNanos()], for an operation whose deadline precedes the request's.
+    ///
+    /// @param earlierMicros an unsigned number
+    long deadlineNanos(long earlierMicros) {
+        long now = nanos.getAsLong();
+        long left =
+                deadline == null ? WAIT_NANOS_MAX : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+        long earlier =
+                earlierMicros < 0 ? Long.MAX_VALUE : TimeUnit.MICROSECONDS.toNanos(earlierMicros);
+        return now + (earlier >= left ? 0 : Math.min(WAIT_NANOS_MAX, left - earlier));
+    }
+
     LockWait lockWait() {
         return LockWait.within(nanos.getAsLong(), timeLeftNanos());
     }

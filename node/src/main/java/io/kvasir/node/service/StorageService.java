@@ -133,7 +133,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.pacer = replicas.pacer();
         this.meters = meters;
         this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
-        this.writes = new Writes(access, commands, capacity);
+        this.writes = new Writes(access, commands, capacity, replicas::level);
         this.large = new LargeWrites(decoders, new MemoryLimit(LargeWrites.QUEUED_BYTES_MAX));
         this.transactions = new StepRequests(replicas, access, new Steps(commands), capacity);
         this.locks = new Locks(replicas);

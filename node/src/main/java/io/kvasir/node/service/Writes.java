@@ -1,6 +1,7 @@
 package io.kvasir.node.service;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeyRange;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// The handler of write requests. It validates a request, submits it to the partition's proposer,
 /// and returns a result for each operation.
@@ -31,8 +33,10 @@ final class Writes {
     private final Access access;
     private final CommandDecoder commands;
     private final CapacityGate capacity;
+    private final Supplier<Level> level;
 
-    Writes(Access access, CommandDecoder commands, CapacityGate capacity) {
+    Writes(Access access, CommandDecoder commands, CapacityGate capacity, Supplier<Level> level) {
+        this.level = level;
         this.access = access;
         this.commands = commands;
         this.capacity = capacity;
@@ -60,8 +64,11 @@ final class Writes {
             WriteRequest request, List<KeyRange> ranges, Replica replica, IncomingCall caller) {
         List<WriteCommand> evaluated = new ArrayList<>(request.getOperationsCount());
         List<Optional<WriteResult>> rejected = new ArrayList<>(request.getOperationsCount());
+        long[] deadlines = new long[request.getOperationsCount()];
         for (WriteOperation operation : request.getOperationsList()) {
             try {
+                deadlines[evaluated.size()] =
+                        caller.deadlineNanos(operation.getDeadlineEarlierMicros());
                 evaluated.add(commands.of(operation));
                 rejected.add(Optional.empty());
             } catch (InvalidArgumentException e) {
@@ -79,7 +86,7 @@ final class Writes {
         return replica.proposer()
                 .submit(
                         evaluated,
-                        caller.deadlineNanos(),
+                        index -> deadlines[index],
                         request.getWaits() ? caller.lockWait() : null)
                 .thenApplyAsync(
                         reply -> {
@@ -95,13 +102,15 @@ final class Writes {
                         caller.thread());
     }
 
-    private static WriteResponse response(
+    private WriteResponse response(
             Replica replica, List<Optional<WriteResult>> rejected, WriteOutcomes reply) {
         if (isAll(reply, ErrorCode.NOT_LEADER)) {
             throw new RejectedException(StorageErrors.notLeader(replica));
         }
         WriteResponse.Builder response =
-                WriteResponse.newBuilder().setAppliedIndex(reply.appliedIndex());
+                WriteResponse.newBuilder()
+                        .setAppliedIndex(reply.appliedIndex())
+                        .setLevel(level.get().value());
         int next = 0;
         for (Optional<WriteResult> early : rejected) {
             response.addResults(

@@ -28,9 +28,14 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
+import io.kvasir.runtime.time.Timers;
+import io.kvasir.testkit.Seed;
+import io.kvasir.testkit.simulation.Simulation;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
@@ -38,13 +43,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Runs a proposer by hand over an empty partition, with a log that commits on request.
 class ProposerFairnessTest {
@@ -54,7 +56,7 @@ class ProposerFairnessTest {
     private static final long WAIT_END = 1;
     private static final SystemCommand CUT = SystemCommand.exclusive((_, _, _) -> Cuts.ENTRY);
 
-    private final BlockingQueue<Runnable> pool = new LinkedBlockingQueue<>();
+    private final Queue<Runnable> pool = new ArrayDeque<>();
     private final Deque<Runnable> diskReads = new ArrayDeque<>();
     private final Set<Bytes> uncached = new HashSet<>();
     private long nanos;
@@ -71,13 +73,21 @@ class ProposerFairnessTest {
                                         case "hasFullFollower" -> false;
                                         default -> EntryComposer.LARGE_ENTRY_BYTES_MAX;
                                     });
+    private final Simulation simulation = new Simulation(new Seed(1));
+    private final Timers timers =
+            new Timers() {
+                @Override
+                public void schedule(Duration delay, Runnable action) {
+                    simulation.schedule(delay, action);
+                }
+            };
     private final Proposer proposer =
             new Proposer(
                     log,
                     new EmptyPartition(),
                     pool::add,
                     diskReads::add,
-                    new ProposerClock(() -> nanos, () -> 1_000),
+                    new ProposerClock(() -> nanos, () -> 1_000, () -> 1, () -> true, timers),
                     new ProposerMetrics(new SimpleMeterRegistry()),
                     () -> Level.OF_BUILD,
                     new ItemSizeCache(1 << 16));
@@ -149,6 +159,53 @@ class ProposerFairnessTest {
         Throttling throttling = ((WriteOutcome.Failed) outcomes.getLast()).throttling().get();
         assertThat(throttling.cause()).isEqualTo(Throttling.Cause.PARTITION_QUEUE);
         assertThat(throttling.keyspace()).isEqualTo(BUSY.value());
+    }
+
+    @Test
+    void writesShareEntriesWithoutWaitingForEarlierCommits() {
+        Duration commit = Duration.ofMillis(40);
+        List<Long> latencies = new ArrayList<>();
+        for (int millis = 0; millis < 2_000; millis++) {
+            long start = simulation.nanoTime();
+            nanos = start;
+            var _ = submit(BUSY, 1, 10).thenRun(() -> latencies.add(nanos - start));
+            for (int tenth = 0; tenth < 10; tenth++) {
+                runPool();
+                for (var entry = appended.poll(); entry != null; entry = appended.poll()) {
+                    var result = entry;
+                    simulation.schedule(commit, () -> result.complete(committed()));
+                }
+                nanos += 100_000;
+                simulation.runFor(Duration.ofNanos(100_000));
+            }
+        }
+
+        assertThat(latencies)
+                .hasSizeGreaterThan(1_900)
+                .allMatch(each -> each < 1.26 * commit.toNanos());
+        assertThat(latencies.size() / index).as("writes per entry").isGreaterThanOrEqualTo(8);
+    }
+
+    @Test
+    void stalledLogGetsABoundedNumberOfEntries() {
+        for (int i = 0; i < 1_000; i++) {
+            nanos += Duration.ofMillis(100).toNanos();
+            var _ = submit(BUSY, 1, 10);
+            runPool();
+        }
+
+        assertThat(appended).hasSize(32);
+    }
+
+    @Test
+    void entriesInFlightAreBoundedInBytes() {
+        for (int i = 0; i < 20; i++) {
+            nanos += Duration.ofSeconds(1).toNanos();
+            var _ = submit(BUSY, 1, 400_000);
+            runPool();
+        }
+
+        assertThat(appended).hasSize(8);
     }
 
     @Test
@@ -257,16 +314,14 @@ class ProposerFairnessTest {
     }
 
     @Test
-    @Timeout(60)
-    void waitsAreBoundedInNumberAndTime() throws InterruptedException {
+    void waitsAreBoundedInNumberAndTime() {
         var _ = prepare("holder", 1);
         var contenders = IntStream.range(0, 258).mapToObj(i -> prepare("t" + i, 1)).toList();
         runPool();
 
         nanos = WAIT_END;
-        while (appended.size() < 2) {
-            pool.take().run();
-        }
+        simulation.runFor(Duration.ofMillis(50));
+        runPool();
         commitNext();
         assertThat(contenders).filteredOn(each -> !each.isDone()).hasSize(256);
         commitNext();
@@ -382,7 +437,7 @@ class ProposerFairnessTest {
                                         WriteCommand.ReturnedAttributes.NONE,
                                         false))
                         .toList(),
-                DEADLINE);
+                nanos + Duration.ofSeconds(10).toNanos());
     }
 
     private static Bytes key(KeyspaceId table, int number) {
@@ -397,11 +452,13 @@ class ProposerFairnessTest {
 
     private void commitNext() {
         runPool();
-        appended.remove()
-                .complete(
-                        new AppendResult.Committed(
-                                new LogPosition(1, ++index), Outcome.Applied.WITHOUT_RESULT));
+        appended.remove().complete(committed());
         runPool();
+    }
+
+    private AppendResult committed() {
+        return new AppendResult.Committed(
+                new LogPosition(1, ++index), Outcome.Applied.WITHOUT_RESULT);
     }
 
     private void runPool() {

@@ -39,6 +39,9 @@ public record Level(int value) implements Comparable<Level> {
     /// A copy only reads its original's archive, and its setup can name tables and a time.
     public static final Level READ_ONLY_COPIES = REVERTED_DISKS;
 
+    /// The operations of a write request can have deadlines of their own.
+    public static final Level WRITE_DEADLINES = REVERTED_DISKS;
+
     /// The level of the previous release. Below it, a cluster opens its data and repairs its
     /// replicas, but evaluates no request. So only replays need to check for a level up to this
     /// one. After a release, raise it to that release's level, and delete the checks up to there.

@@ -35,6 +35,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -533,6 +535,16 @@ final class RatisLog implements ReplicatedLog {
                 followers.demand(round, again);
             } else {
                 queries.query(running.getRaftConf(), term, round);
+            }
+        }
+
+        @Override
+        public void advanceAfter(long nanos) {
+            try {
+                Runnable advance = () -> barrier.advance(System.nanoTime());
+                var _ = context.clock().schedule(advance, nanos, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException closing) {
+                // Closing the replica fails the reads.
             }
         }
     }

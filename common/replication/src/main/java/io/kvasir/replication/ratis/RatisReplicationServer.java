@@ -164,6 +164,7 @@ public final class RatisReplicationServer implements ReplicationServer {
                                 config.installsMax(), config.installPause(), fatal, metrics),
                         gate,
                         terms,
+                        clock,
                         promises,
                         ages,
                         connections,

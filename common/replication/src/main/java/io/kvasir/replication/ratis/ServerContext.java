@@ -12,6 +12,7 @@ import io.kvasir.replication.ratis.storage.LogReader;
 import io.kvasir.replication.ratis.transport.GroupGate;
 import io.kvasir.replication.ratis.transport.LogConnections;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,6 +25,7 @@ import org.apache.ratis.server.RaftServer;
 /// @param writer the writer of all groups' logs
 /// @param gate the lock for local calls to Ratis that append or elect
 /// @param terms the client for ReadIndex term queries
+/// @param clock the timer, for tasks that do not block
 /// @param promises the leases that local replicas have granted
 /// @param connections the connections from local leaders to their followers
 /// @param reader the reader of evicted entries
@@ -41,6 +43,7 @@ record ServerContext(
         SnapshotInstaller installer,
         GroupGate gate,
         TermClient terms,
+        ScheduledExecutorService clock,
         Promises promises,
         AgeLedger ages,
         LogConnections connections,

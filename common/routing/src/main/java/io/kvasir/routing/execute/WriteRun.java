@@ -10,7 +10,6 @@ import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.routing.execute.call.Attempt;
-import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.execute.call.RetrySchedule;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Idempotency;
@@ -87,7 +86,10 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         }
         Deadline until =
                 safe
-                        ? AttemptTimeouts.of(execution.timeouts().write(), failures, deadline)
+                        ? execution
+                                .calls()
+                                .writeDeadline(
+                                        partition, execution.timeouts().write(), failures, deadline)
                         : deadline;
         return execution.calls().write(partition, request.build(), until, failures);
     }

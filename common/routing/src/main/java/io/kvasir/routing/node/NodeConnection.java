@@ -143,6 +143,15 @@ public final class NodeConnection {
                 });
     }
 
+    /// Records that a request which was sent at this time has missed its deadline, although the
+    /// call that it shares with others continues.
+    public <R> CallResult<R> timedOut(long startNanos) {
+        CallResult<R> result =
+                new CallResult.Failed<>(Status.DEADLINE_EXCEEDED.asRuntimeException(), true);
+        observe(result, startNanos, nanoTime.getAsLong(), false);
+        return result;
+    }
+
     /// Resets gRPC's connection backoff, which could keep a recovered node unreachable for up to
     /// two minutes. The routing core has its own backoff.
     private void connectSoon() {

@@ -6,6 +6,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.capacity.CapacityUnits;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.cluster.StorageId;
@@ -320,7 +321,7 @@ public final class FakeNode implements AutoCloseable {
         if (rejection.isPresent()) {
             return WriteResponse.newBuilder().setError(rejection.get()).build();
         }
-        WriteResponse.Builder reply = WriteResponse.newBuilder();
+        WriteResponse.Builder reply = WriteResponse.newBuilder().setLevel(Level.OF_BUILD.value());
         for (WriteOperation operation : request.getOperationsList()) {
             reply.addResults(
                     cluster.isDropped(operation.getKey()) ? DELETED : cluster.apply(operation));

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis.read;
 
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicationMetrics;
@@ -15,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 /// then waits until the index is applied. It needs no clocks: no responder knew a later term when
 /// it responded, so no later leader had been elected when the round began. A [ReadLease] proves the
 /// same without a round.
+///
+/// Rounds overlap, so a read does not wait for the end of the previous one. A [BatchPacer] spreads
+/// them over the round trip, and the reads that arrive between two of them share the next.
 public final class ReadIndex {
-    /// More concurrent rounds would shorten an already short wait, and cost heartbeats.
-    private static final int ROUNDS_MAX = 2;
+    private static final int ROUNDS_PER_ROUND_TRIP = 8;
 
     private static final int CALLS_MAX = 1 << 16;
 
@@ -39,6 +42,9 @@ public final class ReadIndex {
         /// Queries the followers for this round, unless they were already queried and `again` is
         /// false.
         void demand(long round, boolean again);
+
+        /// Calls [ReadIndex#advance] after this time.
+        void advanceAfter(long nanos);
     }
 
     private record Call(CompletableFuture<ReadIndexResult> future, long startNanos) {}
@@ -53,6 +59,7 @@ public final class ReadIndex {
 
     private final Object lock = new Object();
     private final ArrayDeque<Round> confirming = new ArrayDeque<>();
+    private final BatchPacer pacer = new BatchPacer(ROUNDS_PER_ROUND_TRIP, Integer.MAX_VALUE);
     private final PriorityQueue<Round> applying =
             new PriorityQueue<>(Comparator.comparingLong(Round::index));
     private List<Call> gathering = new ArrayList<>();
@@ -101,7 +108,7 @@ public final class ReadIndex {
             } else {
                 waiting++;
                 gathering.add(call);
-                begun = confirming.size() < ROUNDS_MAX && begin(nowNanos);
+                begun = beginIfDue(nowNanos);
             }
         }
         if (rejection != null) {
@@ -115,21 +122,39 @@ public final class ReadIndex {
         return call.future();
     }
 
+    /// Begins a round for the gathered calls, or makes sure that a timer will.
+    private boolean beginIfDue(long nowNanos) {
+        if (gathering.isEmpty()) {
+            return false;
+        }
+        long wait = pacer.waitNanos(nowNanos);
+        if (wait > 0 && pacer.needsTimer(nowNanos, wait)) {
+            leader.advanceAfter(wait);
+        }
+        return wait == 0 && begin(nowNanos);
+    }
+
+    private Round removeOldestRound() {
+        Round oldest = confirming.removeFirst();
+        pacer.end(oldest.number());
+        return oldest;
+    }
+
     /// The term is read before the index and checked again at the end, which proves it unchanged.
     private boolean begin(long nowNanos) {
         long term = leader.readyTerm();
         List<Call> calls = gathering;
         gathering = new ArrayList<>();
-        long number = round + 1;
+        long number = pacer.begin(nowNanos, calls.size(), false);
         confirming.add(new Round(number, term, leader.commitIndex(), nowNanos + waitNanos, calls));
         round = number;
         metrics.barrierRound(group, calls.size());
         return true;
     }
 
-    /// Call when a follower has responded or a round has begun.
+    /// Call when a follower has responded, a round has begun or the next is due.
     public void advance(long nowNanos) {
-        List<Round> confirmed = new ArrayList<>(ROUNDS_MAX);
+        List<Round> confirmed = new ArrayList<>(2);
         long wanted = -1;
         synchronized (lock) {
             if (confirming.isEmpty()) {
@@ -137,11 +162,9 @@ public final class ReadIndex {
             }
             long reached = leader.confirmedRound();
             while (!confirming.isEmpty() && confirming.getFirst().number() <= reached) {
-                confirmed.add(confirming.removeFirst());
+                confirmed.add(removeOldestRound());
             }
-            if (!gathering.isEmpty() && confirming.size() < ROUNDS_MAX) {
-                begin(nowNanos);
-            }
+            beginIfDue(nowNanos);
             if (!confirming.isEmpty()) {
                 wanted = confirming.getLast().number();
             }
@@ -199,13 +222,11 @@ public final class ReadIndex {
         long wanted = -1;
         synchronized (lock) {
             while (!confirming.isEmpty() && confirming.getFirst().deadlineNanos() - nowNanos <= 0) {
-                late.add(confirming.removeFirst());
+                late.add(removeOldestRound());
             }
             applying.removeIf(one -> one.deadlineNanos() - nowNanos <= 0 && late.add(one));
             applyingFrom = applying.isEmpty() ? Long.MAX_VALUE : applying.element().index();
-            if (confirming.isEmpty() && !gathering.isEmpty()) {
-                begin(nowNanos);
-            }
+            beginIfDue(nowNanos);
             if (!confirming.isEmpty()) {
                 wanted = confirming.getLast().number();
             }
@@ -229,6 +250,7 @@ public final class ReadIndex {
             failed.addAll(confirming);
             failed.addAll(applying);
             confirming.clear();
+            pacer.end(round);
             applying.clear();
             applyingFrom = Long.MAX_VALUE;
             calls = gathering;

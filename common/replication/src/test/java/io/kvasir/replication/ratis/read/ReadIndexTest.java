@@ -2,12 +2,14 @@ package io.kvasir.replication.ratis.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReadIndexResult;
 import io.kvasir.replication.ReplicationMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ReadIndexTest {
@@ -21,6 +23,7 @@ final class ReadIndexTest {
         long confirmed = -1;
         long leaseUntil;
         final List<Long> demanded = new ArrayList<>();
+        final List<Long> timers = new ArrayList<>();
         Runnable beforeApplied = () -> {};
 
         @Override
@@ -52,6 +55,11 @@ final class ReadIndexTest {
         @Override
         public void demand(long round, boolean again) {
             demanded.add(round);
+        }
+
+        @Override
+        public void advanceAfter(long nanos) {
+            timers.add(nanos);
         }
     }
 
@@ -88,21 +96,32 @@ final class ReadIndexTest {
 
     @Test
     void callsDuringRoundShareNextRound() {
-        CompletableFuture<ReadIndexResult> first = barrier.call(0);
-        CompletableFuture<ReadIndexResult> second = barrier.call(0);
-        CompletableFuture<ReadIndexResult> third = barrier.call(0);
-        CompletableFuture<ReadIndexResult> fourth = barrier.call(0);
-        assertThat(barrier.round()).isEqualTo(2);
-        leader.confirmed = 2;
+        var alone = Stream.generate(() -> barrier.call(0)).limit(BatchPacer.FEW_REQUESTS).toList();
+        CompletableFuture<ReadIndexResult> fifth = barrier.call(0);
+        CompletableFuture<ReadIndexResult> sixth = barrier.call(0);
+        assertThat(barrier.round()).isEqualTo(4);
+        leader.confirmed = 4;
         barrier.advance(1);
-        assertThat(first).isDone();
-        assertThat(second).isDone();
-        assertThat(third).isNotDone();
-        assertThat(barrier.round()).isEqualTo(3);
-        leader.confirmed = 3;
+        assertThat(alone).allMatch(CompletableFuture::isDone);
+        assertThat(fifth).isNotDone();
+        assertThat(barrier.round()).isEqualTo(5);
+        leader.confirmed = 5;
         barrier.advance(2);
-        assertThat(third).isDone();
-        assertThat(fourth).isDone();
+        assertThat(fifth).isDone();
+        assertThat(sixth).isDone();
+    }
+
+    @Test
+    void nextRoundBeginsWithoutAResponseToTheEarlierOnes() {
+        var calls = Stream.generate(() -> barrier.call(0)).limit(10).toList();
+        assertThat(leader.timers).containsExactly(BatchPacer.GAP_NANOS_MIN);
+
+        barrier.advance(BatchPacer.GAP_NANOS_MIN);
+
+        assertThat(leader.demanded).endsWith(5L);
+        leader.confirmed = 5;
+        barrier.advance(40 * BatchPacer.GAP_NANOS_MIN);
+        assertThat(calls).allMatch(CompletableFuture::isDone);
     }
 
     @Test
@@ -148,6 +167,7 @@ final class ReadIndexTest {
     void failsWithoutLeadership() {
         CompletableFuture<ReadIndexResult> call = barrier.call(0);
         CompletableFuture<ReadIndexResult> next = barrier.call(0);
+        var _ = List.of(barrier.call(0), barrier.call(0));
         CompletableFuture<ReadIndexResult> gathered = barrier.call(0);
         barrier.fail("lost");
         assertThat(call.join()).isEqualTo(new ReadIndexResult.Failed("lost"));

@@ -36,6 +36,7 @@ import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.call.LockSettler.Settlement;
+import io.kvasir.routing.execute.call.RequestBatcher.Call;
 import io.kvasir.routing.map.ClusterMap;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.NodeConnection;
@@ -66,6 +67,8 @@ public final class PartitionCalls {
     private final RecentWrites recentWrites;
     private final RoutingEvents events;
     private final LongSupplier nanoTime;
+    private final SlowCommits slowCommits;
+    private final WriteMerger writeMerger = new WriteMerger();
     private final RequestBatcher<WriteRequest, WriteResponse> writes;
     private final RequestBatcher<ReadRequest, ReadResponse> reads;
     private volatile LockSettler lockSettler =
@@ -85,9 +88,10 @@ public final class PartitionCalls {
         this.replicas = new ReplicaSelector(cache, nodes, zone, laggingReplicas::contains, random);
         this.events = events;
         this.nanoTime = nanoTime;
+        this.slowCommits = new SlowCommits(nanoTime);
         this.writes =
                 new RequestBatcher<>(
-                        new WriteMerger(),
+                        writeMerger,
                         (partition, request, deadline) -> writeNow(partition, request, deadline, 0),
                         nodes::after,
                         nanoTime);
@@ -125,7 +129,16 @@ public final class PartitionCalls {
             Partition partition, WriteRequest request, Deadline deadline, int failures) {
         return isBatched(failures)
                 ? Throttles.named(writes.send(partition, request, deadline), cache.map())
-                : writeNow(partition, request, deadline, failures);
+                : writeNow(partition, request, deadline, failures).result();
+    }
+
+    /// The deadline of an attempt at a write that is safe to resend.
+    public Deadline writeDeadline(
+            Partition partition, Duration timeout, int failures, Deadline deadline) {
+        return AttemptTimeouts.of(
+                timeout,
+                Math.max(failures, slowCommits.doublings(partition.id(), timeout)),
+                deadline);
     }
 
     /// Retries bypass batching, so that they cannot delay other requests.
@@ -133,9 +146,9 @@ public final class PartitionCalls {
         return failures == 0 && !nodes.network().isTraced();
     }
 
-    private CompletableFuture<Attempt<WriteResponse>> writeNow(
+    private Call<WriteResponse> writeNow(
             Partition partition, WriteRequest request, Deadline deadline, int failures) {
-        return call(
+        return shareable(
                 partition,
                 replicas.leader(partition, failures),
                 new Outgoing<>(
@@ -274,7 +287,7 @@ public final class PartitionCalls {
             Deadline deadline,
             int failures) {
         if (!isBatched(failures) || !ReadMerger.isMergeable(sent)) {
-            return readNow(partition, sent, strong, deadline, failures);
+            return readNow(partition, sent, strong, deadline, failures).result();
         }
         var merged = Throttles.named(reads.send(partition, sent, deadline), cache.map());
         return sent.hasRange() ? merged.thenApply(this::failedIfThrottled) : merged;
@@ -291,13 +304,13 @@ public final class PartitionCalls {
         return request.getConsistency() == Consistency.STRONG;
     }
 
-    private CompletableFuture<Attempt<ReadResponse>> readNow(
+    private Call<ReadResponse> readNow(
             Partition partition,
             ReadRequest sent,
             boolean strong,
             Deadline deadline,
             int failures) {
-        return call(
+        return shareable(
                 partition,
                 strong
                         ? replicas.leader(partition, failures)
@@ -432,6 +445,22 @@ public final class PartitionCalls {
         return call(partition, target, sent, deadline, false);
     }
 
+    /// Begins a call whose requests can time out before it does. The node is then treated as if the
+    /// whole call had timed out, so that their retries avoid it if it is unresponsive.
+    private <Q, R> Call<R> shareable(
+            Partition partition,
+            Optional<NodeConnection> target,
+            Outgoing<Q, R> sent,
+            Deadline deadline) {
+        long start = nanoTime.getAsLong();
+        return new Call<>(
+                call(partition, target, sent, deadline),
+                () -> {
+                    NodeConnection node = target.orElseThrow();
+                    return observed(partition, node, sent, node.<R>timedOut(start));
+                });
+    }
+
     /// @param waits the call is a long poll, so its latency is not recorded
     private <Q, R> CompletableFuture<Attempt<R>> call(
             Partition partition,
@@ -460,13 +489,22 @@ public final class PartitionCalls {
                                 nanos,
                                 result instanceof CallResult.Responded<R>);
                         events.called(node.node().id(), partition.id(), sent.request(), nanos);
+                        if (result instanceof CallResult.Responded<R> responded) {
+                            slowCommits.observe(
+                                    partition.id(), sent.request(), responded.reply(), nanos);
+                        }
                     }
-                    Attempt<R> attempt = toAttempt(partition, node, sent, result);
-                    if (node.isLocal() && !sent.toLeader()) {
-                        observeLocal(partition.id(), node.node().id(), attempt);
-                    }
-                    return attempt;
+                    return observed(partition, node, sent, result);
                 });
+    }
+
+    private <R> Attempt<R> observed(
+            Partition partition, NodeConnection node, Outgoing<?, R> sent, CallResult<R> result) {
+        Attempt<R> attempt = toAttempt(partition, node, sent, result);
+        if (node.isLocal() && !sent.toLeader()) {
+            observeLocal(partition.id(), node.node().id(), attempt);
+        }
+        return attempt;
     }
 
     /// Avoids the local replica while it is stale or fails eventual reads. Otherwise a retry would
@@ -503,6 +541,9 @@ public final class PartitionCalls {
                 }
                 if (sent.write()) {
                     recentWrites.add(partition.id(), sent.request());
+                }
+                if (responded.reply() instanceof WriteResponse written) {
+                    writeMerger.onResponse(written);
                 }
                 yield new Attempt.Responded<>(responded.reply());
             }

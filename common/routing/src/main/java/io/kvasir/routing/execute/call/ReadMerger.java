@@ -92,7 +92,7 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
     }
 
     @Override
-    public ReadRequest merged(List<ReadRequest> requests) {
+    public ReadRequest merged(List<ReadRequest> requests, long[] earlierNanos) {
         ReadRequest.Builder merged = requests.getFirst().toBuilder();
         if (merged.hasRange()) {
             return merged.addCallers(requests.size()).build();

@@ -2,6 +2,7 @@ package io.kvasir.routing.execute.call;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
@@ -11,7 +12,6 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.routing.rpc.Timer;
-import io.kvasir.routing.rpc.Trampoline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,71 +20,63 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A batcher that collects the requests for a partition while earlier ones are in flight, and sends
 /// them as one call.
 ///
 /// A call and its log entry cost more than most of the requests that they carry, so under load
 /// requests must share them. A fixed batching delay would achieve that, but would slow down a
-/// client that is alone. Here a request waits only when calls are already in flight or have just
-/// ended, so batches grow with the load.
+/// client that is alone. One call at a time would make each request wait for a second round trip.
+/// Here a [BatchPacer] spreads about four calls over each round trip (decision 64).
 ///
 /// Requests queue in a *lane* for each partition, keyspace and kind of request, so a table never
-/// waits behind another table's backlog. A lane is in one of these states:
+/// waits behind another table's backlog. Until writes can have any deadlines, each rounded deadline
+/// has a lane too, with limits of its own. A lane is in one of these states:
 ///
-/// - *Open*: fewer than four calls are in flight, each with one request. A new request is sent as
-///   soon as its thread leaves its batch scope.
-/// - *Full*: four such calls are in flight, or a call that several requests share. New requests
-///   wait, and are sent together when the lane opens again.
-/// - *Lingering*: a shared call has ended, and the next waits for its callers to send again. It
-///   waits a little longer than they recently took, and not at all if that would exceed 5 ms or
-///   four times the call's duration. Without this, callers would form two alternating groups, and
-///   each call would be half full. A [WaveGate] does the same across partitions.
-/// - *Silent*: no call has begun or ended for a second. The lane stops waiting for its calls in
-///   flight, because another node may be the leader by now.
+/// - *Open*: its pacer lets a call begin. New requests are sent as soon as their thread leaves its
+///   batch scope.
+/// - *Waiting*: new requests collect until the pacer's wait is over, or a call ends. Unless the
+///   lane has a backlog, that takes at most a quarter of a round trip, or 1 ms.
 ///
 /// Invariants:
 ///
 /// - Each request gets its own part of the response. If the call fails, all its requests get that
 ///   failure.
-/// - Requests share a call only if their deadlines are within 250 ms of the first one's. A request
-///   whose deadline passes in the queue is not sent.
+/// - Each request keeps its deadline. A call lasts until the latest one, and a request with an
+///   earlier one times out by itself. A request whose deadline passes in the queue is not sent.
 /// - At most 8,192 requests wait in a lane. Further ones are throttled.
 ///
-/// Example: 20 callers write to one partition, each waiting for its response. The first four writes
-/// are sent alone, and 16 wait. When the first response arrives, those 16 go as one call. The four
-/// callers write again meanwhile, and wait. When the shared call ends, the lane lingers for its 16
-/// callers. If they return in time, the next call carries all 20 writes.
+/// Example: 200 writes per second go to a partition whose commits take 80 ms. Every 20 ms, a call
+/// takes the four writes that have arrived since the last one. A write thus waits for 10 ms on
+/// average, and for no response but its own.
 ///
 /// @param <Q> a request; several can be merged into one
 /// @param <R> its response, which can be split again
 final class RequestBatcher<Q, R> {
-    /// The maximum of single-request calls in flight per lane. With only one, a few callers would
-    /// wait for each other and gain nothing.
-    static final int ALONE_MAX = 4;
+    private static final int CALLS_PER_ROUND_TRIP = 4;
 
-    /// Requests whose deadlines differ by more than this are not batched, so each completes shortly
-    /// after its own deadline at the latest.
-    static final long DEADLINE_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /// A lane's limit of full calls in flight. Their writes fit into a proposer's queue.
+    static final int FULL_CALLS_MAX = 8;
+
+    /// A request can time out this much after its deadline. Most calls then need no timer.
+    static final long OVERDUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /// The longest timer for deadlines. Timers cannot be cancelled, so longer ones would pile up.
+    private static final long TIMER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /// The most that a deadline is shortened, so that requests with equal ones can share a call.
+    private static final long ROUNDING_NANOS_MAX = 1L << 28;
 
     /// The queue limit of a lane. Equals a router's default `requests-max`.
     static final int WAITING_MAX = 8192;
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
-
-    /// The maximum linger, as a multiple of the previous call's duration. If callers take longer to
-    /// send again, the batcher does not linger. At a steady request rate lingering costs a few
-    /// milliseconds and saves a third of a write's CPU time.
-    static final int LINGER_CALLS = 4;
-
-    static final long LINGER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
-
-    /// A lane in which no call has begun or ended for this long has an unresponsive node. Its calls
-    /// in flight are no longer awaited, because another node may be the leader by now.
-    static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// A request with less time left does not wait for a wave.
     static final long URGENT_NANOS = 5 * WaveGate.WAIT_NANOS_MAX;
@@ -102,8 +94,14 @@ final class RequestBatcher<Q, R> {
         /// batch is still within its limits.
         Predicate<Q> newBatchLimit();
 
+        /// Whether requests with different deadlines may be merged. Once true, it stays so.
+        default boolean mergesAnyDeadlines() {
+            return true;
+        }
+
         /// @param requests at least two
-        Q merged(List<Q> requests);
+        /// @param earlierNanos how much each request's deadline precedes the merged request's
+        Q merged(List<Q> requests, long[] earlierNanos);
 
         /// Splits the response into one for each request.
         List<R> splitReply(List<Q> requests, R reply);
@@ -112,12 +110,20 @@ final class RequestBatcher<Q, R> {
     /// A sender of one request.
     @FunctionalInterface
     interface Sender<Q, R> {
-        CompletableFuture<Attempt<R>> send(Partition partition, Q request, Deadline deadline);
+        Call<R> send(Partition partition, Q request, Deadline deadline);
     }
 
-    private record LaneKey(PartitionId partition, long epoch, int keyspace, Object kind) {}
+    /// A call in flight.
+    ///
+    /// @param timeout reports that the node has missed a request's deadline, and returns that
+    ///   request's failure. The call continues for the others.
+    record Call<R>(CompletableFuture<Attempt<R>> result, Supplier<Attempt<R>> timeout) {}
 
-    private record Call<Q, R>(
+    /// @param deadlineNanos the deadline of all requests in the lane; 0 if they can have any
+    private record LaneKey(
+            PartitionId partition, long epoch, int keyspace, Object kind, long deadlineNanos) {}
+
+    private record Pending<Q, R>(
             Partition partition,
             Q request,
             Deadline deadline,
@@ -125,110 +131,27 @@ final class RequestBatcher<Q, R> {
 
     /// Requests that are sent as one.
     ///
-    /// @param generation the lane's generation when they began; later generations do not await them
-    private record Batch<Q, R>(Lane<Q, R> lane, int generation, List<Call<Q, R>> calls) {
-        boolean isAwaited(Lane<Q, R> present) {
-            return present == lane && lane.generation == generation;
-        }
-    }
-
-    /// Work to do after leaving a lane's lock.
-    ///
-    /// @param late calls whose deadlines passed while they waited
-    private record Due<Q, R>(List<Batch<Q, R>> begun, List<Call<Q, R>> late) {
-        Due() {
-            this(new ArrayList<>(1), new ArrayList<>(0));
-        }
-    }
+    /// @param number identifies it to the lane's pacer
+    private record Batch<Q, R>(Lane<Q, R> lane, long number, List<Pending<Q, R>> members) {}
 
     /// The queue of one partition, keyspace and request kind. Accessed only inside `lanes.compute`,
     /// which serializes access.
     private static final class Lane<Q, R> {
-        private final ArrayDeque<Call<Q, R>> waiting = new ArrayDeque<>();
-        private int inFlight;
-        private int generation;
+        private final ArrayDeque<Pending<Q, R>> waiting = new ArrayDeque<>();
+        private final BatchPacer pacer = new BatchPacer(CALLS_PER_ROUND_TRIP, FULL_CALLS_MAX);
 
-        /// When a call last began or ended.
-        private long movedNanos;
+        /// A thread will flush the lane when it leaves its batch scope.
+        private boolean flushing;
 
-        /// A call in flight carries several requests.
-        private boolean shared;
-
-        /// The last request was released by a [WaveGate]. The gate has already waited for the
-        /// callers, so the lane does not linger for them again.
-        private boolean inWave;
-
-        /// The next call begins once `expected` requests wait, or when the linger ends.
-        private boolean gathering;
-
-        /// The queue length that begins the next call early: the requests that waited when the last
-        /// shared call ended, plus those that it completed.
-        private int expected;
-
-        /// Identifies the next call, so that stale timers are ignored.
-        private long turn;
-
-        /// The callers of the last shared call that have not sent again, and since when.
-        private int away;
-
-        private long awaySinceNanos;
-
-        /// The moving average of the time that callers take to send again; 0 if unknown.
-        private long returnNanos;
-
-        private void onResponse(long nowNanos) {
-            if (away > 0) {
-                noteReturn(nowNanos);
-            }
-            away = Math.max(0, expected - waiting.size());
-            awaySinceNanos = nowNanos;
-        }
-
-        private void onRequest(long nowNanos) {
-            if (away > 0 && --away == 0) {
-                noteReturn(nowNanos);
-            }
-        }
-
-        private void noteReturn(long nowNanos) {
-            long took = Math.max(1, nowNanos - awaySinceNanos);
-            returnNanos = returnNanos == 0 ? took : (3 * returnNanos + took) / 4;
-        }
-
-        private long lingerNanos(long tookNanos) {
-            long max = Math.min(tookNanos * LINGER_CALLS, LINGER_NANOS_MAX);
-            long wanted = returnNanos + returnNanos / 4;
-            return returnNanos == 0 ? max / 4 : wanted <= max ? wanted : 0;
-        }
-
-        /// Whether a call may begin beside those in flight.
-        private boolean isOpen() {
-            return inFlight < ALONE_MAX && !shared && !gathering;
-        }
-
-        /// Holds the next call until `wanted` requests wait or its turn is triggered.
-        private long gather(int wanted) {
-            gathering = true;
-            expected = wanted;
-            return ++turn;
-        }
-
-        private boolean isSilent(long nowNanos) {
-            return inFlight > 0 && !gathering && nowNanos - movedNanos >= SILENT_NANOS;
-        }
-
-        private void stopAwaitingInFlight() {
-            generation++;
-            inFlight = 0;
-            shared = false;
-        }
-
-        private boolean isComplete() {
-            return gathering && waiting.size() >= expected;
+        /// @return whether the caller must flush the lane
+        private boolean claimFlush() {
+            boolean claimed = !flushing && !waiting.isEmpty();
+            flushing |= claimed;
+            return claimed;
         }
 
         private boolean isIdle() {
-            return inFlight == 0 && !gathering && waiting.isEmpty();
+            return waiting.isEmpty() && pacer.isIdle();
         }
     }
 
@@ -241,7 +164,6 @@ final class RequestBatcher<Q, R> {
     private final ConcurrentHashMap<LaneKey, Lane<Q, R>> lanes = new ConcurrentHashMap<>();
 
     private final ConcurrentHashMap<Integer, WaveGate> gates = new ConcurrentHashMap<>();
-    private final AtomicBoolean watching = new AtomicBoolean();
 
     RequestBatcher(Merger<Q, R> merger, Sender<Q, R> sender, Timer timer, LongSupplier nanoTime) {
         this.merger = merger;
@@ -253,21 +175,32 @@ final class RequestBatcher<Q, R> {
     /// Completes with this request's part of the attempt's result. Requests from one `BatchScope`
     /// are sent together.
     CompletableFuture<Attempt<R>> send(Partition partition, Q request, Deadline deadline) {
-        Call<Q, R> call = new Call<>(partition, request, deadline, new CompletableFuture<>());
+        long remaining = deadline.timeRemaining(TimeUnit.NANOSECONDS);
+        long laneDeadline = 0;
+        Deadline until = deadline;
+        if (!merger.mergesAnyDeadlines()) {
+            // Round the deadline down, by at most an eighth of the remaining time.
+            long end = nanoTime.getAsLong() + remaining;
+            long unit = Long.highestOneBit(Math.clamp(remaining / 8, 1, ROUNDING_NANOS_MAX));
+            laneDeadline = end - Math.floorMod(end, unit);
+            until = deadline.offset(laneDeadline - end, TimeUnit.NANOSECONDS);
+        }
+        var pending = new Pending<Q, R>(partition, request, until, new CompletableFuture<>());
         LaneKey key =
                 new LaneKey(
                         partition.id(),
                         partition.epoch().value(),
                         RequestKeyspaces.of(request),
-                        merger.kind(request));
-        if (deadline.timeRemaining(TimeUnit.NANOSECONDS) < URGENT_NANOS) {
-            enqueue(key, call, false);
-            return call.reply();
+                        merger.kind(request),
+                        laneDeadline);
+        if (remaining < URGENT_NANOS) {
+            enqueue(key, pending);
+            return pending.reply();
         }
         WaveGate gate = gate(key.keyspace());
-        var reply = call.reply().whenComplete((attempt, bug) -> gate.leave());
-        if (!gate.enter(() -> enqueue(key, call, true))) {
-            enqueue(key, call, false);
+        var reply = pending.reply().whenComplete((attempt, bug) -> gate.leave());
+        if (!gate.enter(() -> enqueue(key, pending))) {
+            enqueue(key, pending);
         }
         return reply;
     }
@@ -279,275 +212,239 @@ final class RequestBatcher<Q, R> {
         return gates.computeIfAbsent(keyspace, unused -> new WaveGate(timer, nanoTime));
     }
 
-    private void enqueue(LaneKey key, Call<Q, R> call, boolean inWave) {
-        List<Call<Q, R>> rejected = new ArrayList<>(0);
-        long[] turn = new long[1];
-        boolean[] waits = new boolean[1];
+    private void enqueue(LaneKey key, Pending<Q, R> pending) {
+        boolean[] queued = new boolean[1];
+        boolean[] flushes = new boolean[1];
         lanes.compute(
                 key,
                 (unused, present) -> {
                     Lane<Q, R> lane = present == null ? new Lane<>() : present;
-                    if (lane.waiting.size() >= WAITING_MAX) {
-                        rejected.add(call);
-                        return lane;
-                    }
-                    boolean waitsForNobody = lane.isOpen() && lane.waiting.isEmpty();
-                    lane.waiting.add(call);
-                    lane.inWave = inWave;
-                    lane.onRequest(nanoTime.getAsLong());
-                    if (waitsForNobody || lane.isComplete()) {
-                        // Sent once this thread leaves its batch scope.
-                        turn[0] = lane.gather(Integer.MAX_VALUE);
-                    }
-                    waits[0] = !lane.gathering;
+                    queued[0] = lane.waiting.size() < WAITING_MAX && lane.waiting.add(pending);
+                    flushes[0] = lane.claimFlush();
                     return lane;
                 });
-        if (turn[0] > 0) {
-            BatchScope.defer(() -> gathered(key, turn[0]));
-        } else if (waits[0]) {
-            watch();
+        if (!queued[0]) {
+            reject(pending);
         }
-        rejected.forEach(RequestBatcher::reject);
+        if (flushes[0]) {
+            BatchScope.defer(() -> flush(key));
+        }
     }
 
     /// Throttles, because a retry in the router would bypass batching and cost the node far more.
-    private static <Q, R> void reject(Call<Q, R> call) {
+    private static <Q, R> void reject(Pending<Q, R> pending) {
         Throttling throttling =
                 Throttling.of(
                         Throttling.Cause.PARTITION_QUEUE,
-                        call.request() instanceof WriteRequest
+                        pending.request() instanceof WriteRequest
                                 ? Throttling.Kind.WRITE
                                 : Throttling.Kind.READ,
                         WAITING_MAX,
                         RETRY_AFTER,
-                        RequestKeyspaces.of(call.request()));
+                        RequestKeyspaces.of(pending.request()));
         String message =
                 "%d requests to partition %s are queued, which is the limit; retry with backoff"
-                        .formatted(WAITING_MAX, call.partition().id());
-        call.reply()
+                        .formatted(WAITING_MAX, pending.partition().id());
+        pending.reply()
                 .complete(
                         new Attempt.Failed<>(RequestFailure.throttled(throttling, message), false));
     }
 
-    private static <Q, R> void failExpired(Call<Q, R> call) {
-        call.reply()
+    private static <Q, R> void failExpired(Pending<Q, R> pending) {
+        pending.reply()
                 .complete(
                         new Attempt.Failed<>(
                                 RequestFailure.of(
                                         ErrorCode.DEADLINE_EXCEEDED,
                                         "the deadline passed while earlier requests to partition "
-                                                + call.partition().id()
+                                                + pending.partition().id()
                                                 + " were in flight; this request was not sent"),
                                 false));
     }
 
-    /// Schedules a check for lanes that wait for an unresponsive node.
-    private void watch() {
-        if (!watching.get() && watching.compareAndSet(false, true)) {
-            try {
-                timer.after(SILENT_NANOS, this::checkSilentLanes);
-            } catch (RejectedExecutionException closing) {
-                watching.set(false);
+    /// Changes a lane, if it still exists, and flushes it when this thread leaves its batch scope.
+    private void flushAfter(LaneKey key, Consumer<Lane<Q, R>> change) {
+        boolean[] flushes = new boolean[1];
+        lanes.computeIfPresent(
+                key,
+                (unused, lane) -> {
+                    change.accept(lane);
+                    flushes[0] = lane.claimFlush();
+                    return lane.isIdle() ? null : lane;
+                });
+        if (flushes[0]) {
+            BatchScope.defer(() -> flush(key));
+        }
+    }
+
+    /// Begins the calls that the pacer allows, and sets a timer for the remaining requests.
+    private void flush(LaneKey key) {
+        List<Batch<Q, R>> batches = new ArrayList<>(1);
+        List<Pending<Q, R>> late = new ArrayList<>(0);
+        long[] timerNanos = new long[1];
+        lanes.computeIfPresent(
+                key,
+                (unused, lane) -> {
+                    lane.flushing = false;
+                    timerNanos[0] = take(lane, batches, late);
+                    return lane.isIdle() ? null : lane;
+                });
+        if (timerNanos[0] > 0) {
+            after(timerNanos[0], () -> flushAfter(key, lane -> {}));
+        }
+        late.forEach(RequestBatcher::failExpired);
+        batches.forEach(batch -> begin(key, batch));
+    }
+
+    private void after(long nanos, Runnable task) {
+        try {
+            timer.after(nanos, task);
+        } catch (RejectedExecutionException closing) {
+            // Timers run only beside calls in flight, and those end when the network closes.
+        }
+    }
+
+    /// @return the delay of the timer that the lane needs; 0 for none
+    private long take(Lane<Q, R> lane, List<Batch<Q, R>> batches, List<Pending<Q, R>> late) {
+        long now = nanoTime.getAsLong();
+        while (!lane.waiting.isEmpty()) {
+            long wait = lane.pacer.waitNanos(now);
+            if (wait > 0) {
+                return lane.pacer.needsTimer(now, wait) ? wait : 0;
+            }
+            List<Pending<Q, R>> members = nextBatch(lane.waiting, late);
+            if (!members.isEmpty()) {
+                long number = lane.pacer.begin(now, members.size(), !lane.waiting.isEmpty());
+                batches.add(new Batch<>(lane, number, members));
             }
         }
+        return 0;
     }
 
-    private void checkSilentLanes() {
-        watching.set(false);
-        boolean[] waits = new boolean[1];
-        for (LaneKey key : lanes.keySet()) {
-            Due<Q, R> due = new Due<>();
-            lanes.computeIfPresent(
-                    key,
-                    (unused, lane) -> {
-                        if (lane.isSilent(nanoTime.getAsLong())) {
-                            lane.stopAwaitingInFlight();
-                            take(lane, due);
-                        }
-                        waits[0] |= !lane.waiting.isEmpty();
-                        return lane.isIdle() ? null : lane;
-                    });
-            dispatch(key, due);
+    /// Removes as many requests from the head of the queue as can share a call.
+    private List<Pending<Q, R>> nextBatch(
+            ArrayDeque<Pending<Q, R>> waiting, List<Pending<Q, R>> late) {
+        List<Pending<Q, R>> members = new ArrayList<>(waiting.size());
+        Predicate<Q> limit = merger.newBatchLimit();
+        while (!waiting.isEmpty()) {
+            if (waiting.element().deadline().isExpired()) {
+                late.add(waiting.remove());
+            } else if (limit.test(waiting.element().request()) || members.isEmpty()) {
+                members.add(waiting.remove());
+            } else {
+                break;
+            }
         }
-        if (waits[0]) {
-            watch();
-        }
+        return members;
     }
 
-    /// Begins calls through a trampoline, because a chain of calls that complete synchronously
-    /// would overflow the stack.
-    private void dispatch(LaneKey key, Due<Q, R> due) {
-        due.late().forEach(RequestBatcher::failExpired);
-        if (!due.begun().isEmpty()) {
-            // Requests that did not fit wait for these responses.
-            watch();
-        }
-        for (Batch<Q, R> begun : due.begun()) {
-            Trampoline.run(() -> begin(key, begun));
-        }
-    }
-
-    private void begin(LaneKey key, Batch<Q, R> begun) {
-        List<Call<Q, R>> calls = begun.calls();
-        List<Q> requests = new ArrayList<>(calls.size());
-        Deadline deadline = calls.getFirst().deadline();
-        for (Call<Q, R> call : calls) {
-            requests.add(call.request());
-            deadline = deadline.isBefore(call.deadline()) ? call.deadline() : deadline;
-        }
-        long start = nanoTime.getAsLong();
-        CompletableFuture<Attempt<R>> attempt;
+    @SuppressWarnings("ReferenceEquality") // a key's lane may have been replaced
+    private void begin(LaneKey key, Batch<Q, R> batch) {
+        List<Pending<Q, R>> members = batch.members();
+        List<Q> requests = new ArrayList<>(members.size());
+        members.forEach(member -> requests.add(member.request()));
+        CompletableFuture<Attempt<R>> result;
         // Detach from the triggering caller's gRPC context: when that ends, gRPC would cancel the
         // other callers' requests too.
         Context caller = Context.ROOT.attach();
         try {
-            Q request = calls.size() == 1 ? requests.getFirst() : merger.merged(requests);
-            attempt = sender.send(calls.getFirst().partition(), request, deadline);
+            Pending<Q, R> first = members.getFirst();
+            result =
+                    members.size() == 1
+                            ? sender.send(first.partition(), first.request(), first.deadline())
+                                    .result()
+                            : sendMerged(members, requests);
         } catch (RuntimeException bug) {
-            attempt = CompletableFuture.failedFuture(bug);
+            result = CompletableFuture.failedFuture(bug);
         } finally {
             Context.ROOT.detach(caller);
         }
+        // The scope lets callers who send again at once join the next call. It also keeps the stack
+        // flat if calls complete synchronously.
         var unused =
-                attempt.whenComplete((ended, bug) -> {
-                    long took = nanoTime.getAsLong() - start;
-                    if (calls.size() > 1) {
-                        expectAgain(key, begun);
-                    }
-                    try {
-                        if (bug != null) {
-                            calls.forEach(call -> call.reply().completeExceptionally(bug));
-                        } else {
-                            BatchScope.run(() -> respond(calls, requests, ended));
-                        }
-                    } finally {
-                        // After the responses, so that callers who send again at once join the next
-                        // call. None of them blocks, as this is a gRPC thread.
-                        ended(key, begun, took);
-                    }
-                });
+                result.whenComplete((ended, bug) ->
+                        BatchScope.run(() -> {
+                            flushAfter(
+                                    key,
+                                    lane ->
+                                            lane.pacer.end(
+                                                    lane == batch.lane() ? batch.number() : 0));
+                            if (bug != null) {
+                                members.forEach(each -> each.reply().completeExceptionally(bug));
+                            } else {
+                                respond(members, requests, ended);
+                            }
+                        }));
     }
 
-    private void respond(List<Call<Q, R>> calls, List<Q> requests, Attempt<R> ended) {
-        if (calls.size() == 1 || !(ended instanceof Attempt.Responded<R> responded)) {
-            calls.forEach(call -> call.reply().complete(ended));
+    private CompletableFuture<Attempt<R>> sendMerged(
+            List<Pending<Q, R>> members, List<Q> requests) {
+        Deadline latest = members.getFirst().deadline();
+        for (Pending<Q, R> member : members) {
+            latest = latest.isBefore(member.deadline()) ? member.deadline() : latest;
+        }
+        // The clock advances between the readings, which can only make a deadline earlier.
+        long remaining = latest.timeRemaining(TimeUnit.NANOSECONDS);
+        long[] earlierNanos = new long[members.size()];
+        List<Pending<Q, R>> early = new ArrayList<>(0);
+        for (int i = 0; i < members.size(); i++) {
+            earlierNanos[i] =
+                    remaining - members.get(i).deadline().timeRemaining(TimeUnit.NANOSECONDS);
+            if (earlierNanos[i] > OVERDUE_NANOS_MAX) {
+                early.add(members.get(i));
+            }
+        }
+        Call<R> call =
+                sender.send(
+                        members.getFirst().partition(),
+                        merger.merged(requests, earlierNanos),
+                        latest);
+        if (!early.isEmpty()) {
+            // Until a timer fires, it must not keep the requests of an ended call in memory.
+            var watched = new AtomicReference<@Nullable Watched<Q, R>>(new Watched<>(call, early));
+            var unused = call.result().whenComplete((result, bug) -> watched.set(null));
+            timeOut(watched);
+        }
+        return call.result();
+    }
+
+    /// A call, and its requests whose deadlines precede its own.
+    private record Watched<Q, R>(Call<R> call, List<Pending<Q, R>> early) {}
+
+    /// Fails the requests whose deadlines have passed, and sets a timer for the others.
+    private void timeOut(AtomicReference<@Nullable Watched<Q, R>> reference) {
+        Watched<Q, R> watched = reference.get();
+        if (watched == null) {
+            return;
+        }
+        List<Pending<Q, R>> expired = new ArrayList<>(0);
+        watched.early().removeIf(each -> each.deadline().isExpired() && expired.add(each));
+        if (!expired.isEmpty()) {
+            Attempt<R> failure = watched.call().timeout().get();
+            BatchScope.run(() -> expired.forEach(each -> each.reply().complete(failure)));
+        }
+        watched.early().stream()
+                .map(Pending::deadline)
+                .min(Deadline::compareTo)
+                .map(next -> next.timeRemaining(TimeUnit.NANOSECONDS) + OVERDUE_NANOS_MAX / 5)
+                .ifPresent(nanos ->
+                        after(Math.clamp(nanos, 0, TIMER_NANOS_MAX), () -> timeOut(reference)));
+    }
+
+    private void respond(List<Pending<Q, R>> members, List<Q> requests, Attempt<R> ended) {
+        if (members.size() == 1 || !(ended instanceof Attempt.Responded<R> responded)) {
+            members.forEach(member -> member.reply().complete(ended));
             return;
         }
         List<R> parts;
         try {
             parts = merger.splitReply(requests, responded.reply());
         } catch (RuntimeException bug) {
-            calls.forEach(call -> call.reply().completeExceptionally(bug));
+            members.forEach(member -> member.reply().completeExceptionally(bug));
             return;
         }
-        for (int i = 0; i < calls.size(); i++) {
-            calls.get(i).reply().complete(new Attempt.Responded<>(parts.get(i)));
+        for (int i = 0; i < members.size(); i++) {
+            members.get(i).reply().complete(new Attempt.Responded<>(parts.get(i)));
         }
-    }
-
-    /// Sets the number of requests that the next call lingers for: those that wait now, and one
-    /// from each caller of this batch. It runs before those callers get their responses.
-    private void expectAgain(LaneKey key, Batch<Q, R> responded) {
-        lanes.computeIfPresent(
-                key,
-                (unused, lane) -> {
-                    if (responded.isAwaited(lane)) {
-                        lane.expected = lane.waiting.size() + responded.calls().size();
-                    }
-                    return lane;
-                });
-    }
-
-    private void ended(LaneKey key, Batch<Q, R> begun, long tookNanos) {
-        boolean shared = begun.calls().size() > 1;
-        Due<Q, R> due = new Due<>();
-        long[] linger = new long[2];
-        lanes.computeIfPresent(
-                key,
-                (unused, lane) -> {
-                    if (!begun.isAwaited(lane)) {
-                        return lane;
-                    }
-                    lane.movedNanos = nanoTime.getAsLong();
-                    lane.inFlight--;
-                    lane.shared &= !shared;
-                    if (shared) {
-                        lane.onResponse(lane.movedNanos);
-                    }
-                    if (lane.shared || lane.gathering) {
-                        return lane;
-                    }
-                    linger[0] =
-                            shared && lane.away > 0 && !lane.inWave
-                                    ? lane.lingerNanos(tookNanos)
-                                    : 0;
-                    if (linger[0] > 0) {
-                        linger[1] = lane.gather(lane.expected);
-                    } else {
-                        take(lane, due);
-                    }
-                    return lane.isIdle() ? null : lane;
-                });
-        dispatch(key, due);
-        if (linger[0] > 0) {
-            linger(key, linger[1], linger[0]);
-        }
-    }
-
-    private void linger(LaneKey key, long turn, long nanos) {
-        try {
-            timer.after(nanos, () -> gathered(key, turn));
-        } catch (RejectedExecutionException closing) {
-            gathered(key, turn);
-        }
-    }
-
-    private void gathered(LaneKey key, long turn) {
-        Due<Q, R> due = new Due<>();
-        lanes.computeIfPresent(
-                key,
-                (unused, lane) -> {
-                    if (lane.gathering && lane.turn == turn) {
-                        take(lane, due);
-                    }
-                    return lane.isIdle() ? null : lane;
-                });
-        dispatch(key, due);
-    }
-
-    /// Takes waiting requests: one shared call, or a few that cannot be shared.
-    private void take(Lane<Q, R> lane, Due<Q, R> due) {
-        lane.gathering = false;
-        while (lane.isOpen() && !lane.waiting.isEmpty()) {
-            List<Call<Q, R>> calls = nextBatch(lane.waiting, due.late());
-            if (!calls.isEmpty()) {
-                lane.inFlight++;
-                lane.shared = calls.size() > 1;
-                lane.movedNanos = nanoTime.getAsLong();
-                due.begun().add(new Batch<>(lane, lane.generation, calls));
-            }
-        }
-    }
-
-    /// Removes as many requests from the head of the queue as can share a call.
-    private List<Call<Q, R>> nextBatch(ArrayDeque<Call<Q, R>> waiting, List<Call<Q, R>> late) {
-        List<Call<Q, R>> calls = new ArrayList<>(waiting.size());
-        Predicate<Q> limit = merger.newBatchLimit();
-        long first = 0;
-        for (Call<Q, R> call = waiting.peek(); call != null; call = waiting.peek()) {
-            long remaining = call.deadline().timeRemaining(TimeUnit.NANOSECONDS);
-            if (remaining <= 0) {
-                late.add(waiting.remove());
-                continue;
-            }
-            boolean fits = limit.test(call.request());
-            if (calls.isEmpty()) {
-                first = remaining;
-            } else if (!fits || Math.abs(remaining - first) > DEADLINE_SPREAD_NANOS) {
-                break;
-            }
-            calls.add(waiting.remove());
-        }
-        return calls;
     }
 }

@@ -9,8 +9,15 @@ final class ThroughputTrials {
     static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     static final int PERIODS_BETWEEN_MAX = 128;
 
+    /// The factor by which a trial that changes nothing lengthens the time until the next.
+    private static final int BACKOFF = 4;
+
     /// A pause of this length starts a new workload, of which nothing is known.
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// At a lower rate, requests are usually limited by distance or by their callers, and not by
+    /// CPU time. A trial then only delays them, so all after the first are as rare as possible.
+    private static final double NANOS_PER_REQUEST_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     /// The factor by which "on" must be faster.
     private static final double GAIN_MIN = 1.1;
@@ -19,6 +26,7 @@ final class ThroughputTrials {
     private boolean inTrial;
     private int periodsBetween = 1;
     private int periodsLeft = 1;
+    private int slowPeriodsLeft;
     private long periodStartNanos;
     private long advancedNanos;
     private long completions;
@@ -54,17 +62,20 @@ final class ThroughputTrials {
             return;
         }
         double cost = (double) elapsed / Math.max(1, completions);
+        slowPeriodsLeft = Math.max(0, slowPeriodsLeft - 1);
         if (wasIdle) {
             choose(false, 1);
+            slowPeriodsLeft = 0;
         } else if (inTrial) {
             double gain = on ? lastNanosPerRequest / cost : cost / lastNanosPerRequest;
             boolean better = gain >= GAIN_MIN;
-            choose(better, better == on ? 2 : 2 * periodsBetween);
+            choose(better, better == on ? 2 : BACKOFF * periodsBetween);
         } else if (periodsLeft > 1) {
             periodsLeft--;
-        } else if (on || mayTurnOn) {
+        } else if (on || (mayTurnOn && (cost <= NANOS_PER_REQUEST_MAX || slowPeriodsLeft <= 0))) {
             on = !on;
             inTrial = true;
+            slowPeriodsLeft = PERIODS_BETWEEN_MAX;
         }
         lastNanosPerRequest = cost;
         beginPeriod(nowNanos);
@@ -73,7 +84,7 @@ final class ThroughputTrials {
     /// Turns "on" off at once, because it evidently does not work.
     void abandon(long nowNanos) {
         if (on) {
-            choose(false, inTrial ? 2 * periodsBetween : 1);
+            choose(false, inTrial ? BACKOFF * periodsBetween : 1);
             beginPeriod(nowNanos);
         }
     }

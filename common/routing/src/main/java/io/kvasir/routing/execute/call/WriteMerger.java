@@ -1,5 +1,6 @@
 package io.kvasir.routing.execute.call;
 
+import io.kvasir.model.cluster.Level;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
@@ -9,7 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// A merger of writes to one partition. Each operation keeps its own outcome.
+/// A merger of writes to one partition. Each operation keeps its own outcome and deadline.
+///
+/// A node of 0.6.0 would apply every operation until the deadline of the whole request. Writes with
+/// different deadlines are therefore merged only once a response has reported a cluster level that
+/// excludes such nodes.
 final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
     /// The wire size that roughly fills one log entry.
     private static final long BYTES_MAX = 512 * 1024;
@@ -22,6 +27,20 @@ final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
     private static final long OPERATION_BYTES_MIN = BYTES_MAX / 1000;
 
     private static final Object KIND = WriteMerger.class;
+
+    private volatile boolean nodesKeepDeadlines;
+
+    /// Learns the cluster level, which never decreases.
+    void onResponse(WriteResponse response) {
+        if (!nodesKeepDeadlines && Level.ofWire(response.getLevel()).has(Level.WRITE_DEADLINES)) {
+            nodesKeepDeadlines = true;
+        }
+    }
+
+    @Override
+    public boolean mergesAnyDeadlines() {
+        return nodesKeepDeadlines;
+    }
 
     @Override
     public Object kind(WriteRequest request) {
@@ -53,10 +72,18 @@ final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
     }
 
     @Override
-    public WriteRequest merged(List<WriteRequest> requests) {
+    public WriteRequest merged(List<WriteRequest> requests, long[] earlierNanos) {
         WriteRequest.Builder merged =
                 WriteRequest.newBuilder().setPartition(requests.getFirst().getPartition());
-        requests.forEach(request -> merged.addAllOperations(request.getOperationsList()));
+        for (int i = 0; i < requests.size(); i++) {
+            long micros = nodesKeepDeadlines ? earlierNanos[i] / 1000 : 0;
+            for (WriteOperation operation : requests.get(i).getOperationsList()) {
+                merged.addOperations(
+                        micros <= 0
+                                ? operation
+                                : operation.toBuilder().setDeadlineEarlierMicros(micros).build());
+            }
+        }
         return merged.build();
     }
 

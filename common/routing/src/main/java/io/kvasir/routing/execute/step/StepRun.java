@@ -11,7 +11,6 @@ import io.kvasir.proto.internal.v1.TransactResponse;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.KeyedRun;
 import io.kvasir.routing.execute.call.Attempt;
-import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Idempotency;
 import java.util.ArrayList;
@@ -95,7 +94,10 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
                 step.request(group.stream().map(part -> part.part).toList())
                         .setPartition(execution.calls().ref(partition))
                         .build();
-        Deadline until = AttemptTimeouts.of(execution.timeouts().write(), failures, deadline);
+        Deadline until =
+                execution
+                        .calls()
+                        .writeDeadline(partition, execution.timeouts().write(), failures, deadline);
         return execution.calls().transact(partition, request, until, failures);
     }
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.model.batch.BatchScope;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.error.Throttling;
@@ -30,13 +32,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RequestBatcherTest {
     private static final Deadline LATER = Deadline.after(1, TimeUnit.HOURS);
+    private static final int FEW = BatchPacer.FEW_REQUESTS;
+    private static final Attempt<?> TIMED_OUT =
+            new Attempt.Failed<>(RequestFailure.of(ErrorCode.OUTCOME_UNKNOWN, "timed out"), false);
 
     private record Sent(
             Partition partition,
@@ -46,17 +50,22 @@ class RequestBatcherTest {
 
     private final List<Sent> sent = new ArrayList<>();
     private final Queue<Runnable> timer = new ArrayDeque<>();
-    private final List<Long> waits = new ArrayList<>();
-    private final List<Runnable> looks = new ArrayList<>();
     private long nowNanos = 1;
+    private final Deadline.Ticker clock =
+            new Deadline.Ticker() {
+                @Override
+                public long nanoTime() {
+                    return nowNanos;
+                }
+            };
     private final RequestBatcher<WriteRequest, WriteResponse> batcher =
             new RequestBatcher<>(
-                    new WriteMerger(),
+                    merger(),
                     (partition, request, deadline) -> {
                         Sent one =
                                 new Sent(partition, request, deadline, new CompletableFuture<>());
                         sent.add(one);
-                        return one.reply();
+                        return call(one.reply());
                     },
                     this::after,
                     () -> nowNanos);
@@ -65,12 +74,11 @@ class RequestBatcherTest {
     void batchesRequestsBehindCallsInFlightWithSeparateOutcomes() {
         List<CompletableFuture<Attempt<WriteResponse>>> replies =
                 IntStream.range(0, 9).mapToObj(i -> send(partition(1), i)).toList();
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX);
+        assertThat(sent).hasSize(FEW);
 
         respond(sent.getFirst());
-        runTimer();
 
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
+        assertThat(sent).hasSize(FEW + 1);
         assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(5);
         sent.subList(1, sent.size()).forEach(RequestBatcherTest::respond);
         for (int i = 0; i < replies.size(); i++) {
@@ -91,124 +99,32 @@ class RequestBatcherTest {
     }
 
     @Test
-    void limitsConcurrentCallsForUnmergeableRequests() {
+    void sendsFullCallsAtOnceUpToALimit() {
         BatchScope.run(() -> {
-            for (int i = 1; i <= RequestBatcher.ALONE_MAX + 1; i++) {
-                var _ = batcher.send(partition(1), request(i), Deadline.after(i, TimeUnit.HOURS));
+            for (int i = 0; i < RequestBatcher.FULL_CALLS_MAX + 2; i++) {
+                var _ = batcher.send(partition(1), large(), LATER);
             }
         });
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX);
+        assertThat(sent).hasSize(RequestBatcher.FULL_CALLS_MAX);
 
         respond(sent.getFirst());
 
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
-    }
-
-    /// Otherwise callers would form two groups that wait for each other forever.
-    @Test
-    void returningCallersJoinTheWaitingBatch() {
-        shareOneCall();
-        sendAll(20, 24);
-        nowNanos += 8_000;
-        respond(sent.getLast());
-        assertThat(sent).as("the two that were answered may ask again").hasSize(5);
-
-        sendAll(30, 31);
-        assertThat(sent).hasSize(5);
-        sendAll(31, 32);
-
-        assertThat(sent).as("no timer is waited for").hasSize(6);
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(6);
-        runTimer();
-        assertThat(sent).as("the timer comes too late").hasSize(6);
+        assertThat(sent).hasSize(RequestBatcher.FULL_CALLS_MAX + 1);
     }
 
     @Test
-    void immediatelyReturningCallersNeedNoTimer() {
-        sendAll(0, RequestBatcher.ALONE_MAX);
-        for (int i = 10; i < 12; i++) {
-            int again = 2 * i;
-            var _ = send(partition(1), i).thenAccept(_ -> sendAll(again, again + 1));
-        }
-        respond(sent.getFirst());
-        sendAll(30, 34);
-
-        respond(sent.getLast());
-
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 2);
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(6);
-        assertThat(timer).isEmpty();
-    }
-
-    @Test
-    void lingersForThePreviousReturnTime() {
-        shareOneCall();
-        nowNanos += 8_000;
-        respond(sent.getLast());
-        assertThat(waits).as("not known yet: as long as the call").containsExactly(8_000L);
-        nowNanos += 2_000;
-        sendAll(20, 22);
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
-
-        nowNanos += 8_000;
-        respond(sent.getLast());
-
-        assertThat(waits.getLast()).as("and a quarter more").isEqualTo(2_500);
-    }
-
-    @Test
-    void lingersOnlyOnceForSlowCallers() {
-        shareOneCall();
-        sendAll(20, 24);
-        nowNanos += 8_000_000;
-        respond(sent.getLast());
-        runTimer();
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(4);
-        assertThat(waits).hasSize(1);
-        nowNanos += 8_000_000;
+    void callersThatSendAgainAtOnceJoinTheWaitingRequests() {
+        BatchScope.run(() -> {
+            for (int i = 0; i < FEW; i++) {
+                var _ = send(partition(1), i).thenAccept(_ -> sendAll(20, 21));
+            }
+        });
         sendAll(30, 32);
 
-        respond(sent.getLast());
-
-        assertThat(waits).as("two came back later than is waited for").hasSize(1);
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
-    }
-
-    @Test
-    void doesNotLingerAfterASingleRequest() {
-        sendAll(0, RequestBatcher.ALONE_MAX + 2);
         respond(sent.getFirst());
-        nowNanos += 8_000;
-        respond(sent.getLast());
-        runTimer();
-        assertThat(waits).as("the two that shared a call are away").hasSize(1);
 
-        respond(sent.get(1));
-        sendAll(30, 31);
-
-        assertThat(waits).hasSize(1);
-        assertThat(sent.getLast().request()).isEqualTo(request(30));
-    }
-
-    @Test
-    void capsTheLingerAfterASlowCall() {
-        shareOneCall();
-        nowNanos += TimeUnit.SECONDS.toNanos(10);
-        respond(sent.getLast());
-        assertThat(waits.getLast()).isLessThanOrEqualTo(RequestBatcher.LINGER_NANOS_MAX);
-        nowNanos += 4_000_000;
-        sendAll(20, 22);
-        nowNanos += TimeUnit.SECONDS.toNanos(10);
-        respond(sent.getLast());
-        assertThat(waits.getLast()).isEqualTo(RequestBatcher.LINGER_NANOS_MAX);
-        runTimer();
-        nowNanos += TimeUnit.SECONDS.toNanos(1);
-        sendAll(30, 36);
-        var _ = send(partition(1), 9);
-
-        assertThat(sent)
-                .as("nobody is expected: each by itself")
-                .hasSize(6 + RequestBatcher.ALONE_MAX);
+        assertThat(sent).hasSize(2);
+        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(FEW + 2);
     }
 
     @Test
@@ -221,42 +137,12 @@ class RequestBatcherTest {
     }
 
     @Test
-    void sendsImmediatelyWhenTheTimerIsClosing() {
-        List<Sent> closing = new ArrayList<>();
-        RequestBatcher<WriteRequest, WriteResponse> closed =
-                new RequestBatcher<>(
-                        new WriteMerger(),
-                        (partition, request, deadline) -> {
-                            closing.add(
-                                    new Sent(
-                                            partition,
-                                            request,
-                                            deadline,
-                                            new CompletableFuture<>()));
-                            return closing.getLast().reply();
-                        },
-                        (nanos, task) -> {
-                            throw new RejectedExecutionException();
-                        },
-                        () -> nowNanos);
-        for (int i = 0; i < 7; i++) {
-            var _ = closed.send(partition(1), request(i), LATER);
-        }
-        respond(closing.getFirst());
-        var _ = closed.send(partition(1), request(8), LATER);
-
-        respond(closing.getLast());
-
-        assertThat(closing.getLast().request().getOperationsCount()).isEqualTo(1);
-    }
-
-    @Test
     void partitionsDoNotWaitForEachOther() {
         sendAll(0, 6);
 
         var _ = send(partition(2), 3);
 
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
+        assertThat(sent).hasSize(FEW + 1);
         assertThat(sent.getLast().partition().id()).isEqualTo(new PartitionId(2));
     }
 
@@ -264,7 +150,6 @@ class RequestBatcherTest {
     void failureReachesTheWholeBatchAndTheNextProceeds() {
         var replies = IntStream.range(0, 6).mapToObj(i -> send(partition(1), i)).toList();
         respond(sent.get(0));
-        runTimer();
         Sent together = sent.getLast();
         Attempt<WriteResponse> rejected =
                 new Attempt.Failed<>(RequestFailure.of(ErrorCode.NOT_LEADER, "gone"), true);
@@ -273,71 +158,79 @@ class RequestBatcherTest {
 
         assertThat(replies.get(4)).isCompletedWithValue(rejected);
         assertThat(replies.get(5)).isCompletedWithValue(rejected);
-        runTimer();
         var _ = send(partition(1), 9);
         assertThat(sent.getLast().request()).isEqualTo(request(9));
     }
 
-    /// Otherwise a short deadline would cut off a request with a long one, or be exceeded by it.
     @Test
-    void doesNotBatchDifferentDeadlines() {
-        sendAll(0, RequestBatcher.ALONE_MAX);
-        Deadline soon = Deadline.after(10, TimeUnit.MINUTES);
-        var _ = batcher.send(partition(1), request(2), soon);
-        var _ = batcher.send(partition(1), request(3), soon);
-        var _ = batcher.send(partition(1), request(4), LATER);
+    void requestsWithAnyDeadlinesShareACallAndTimeOutByThemselves() {
+        List<CompletableFuture<Attempt<WriteResponse>>> replies = new ArrayList<>();
+        BatchScope.run(() -> {
+            for (int millis : List.of(1_500, 10_000, 100)) {
+                Deadline deadline = Deadline.after(millis, TimeUnit.MILLISECONDS, clock);
+                replies.add(batcher.send(partition(1), request(millis), deadline));
+            }
+        });
+        assertThat(sent).hasSize(1);
+        assertThat(sent.getFirst().deadline().timeRemaining(TimeUnit.MILLISECONDS))
+                .isEqualTo(10_000);
+        assertThat(sent.getFirst().request().getOperationsList())
+                .extracting(WriteOperation::getDeadlineEarlierMicros)
+                .containsExactly(8_500_000L, 0L, 9_900_000L);
 
-        respond(sent.get(0));
-        runTimer();
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
-        assertThat(sent.getLast().deadline()).isEqualTo(soon);
+        pass(100);
+        assertThat(replies)
+                .map(each -> (Object) each.getNow(null))
+                .containsExactly(null, null, TIMED_OUT);
+        pass(1_400);
+        respond(sent.getFirst());
 
-        respond(sent.getLast());
-        runTimer();
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(1);
-        assertThat(sent.getLast().deadline()).isEqualTo(LATER);
+        assertThat((Object) replies.getFirst().resultNow()).isEqualTo(TIMED_OUT);
+        assertThat(sizes(replies.get(1))).containsExactly(10_000);
     }
 
     /// Otherwise all writes to a partition would wait for a silent leader after a failover.
     @Test
     void silentNodeDelaysOnlyRequestsSentToIt() {
-        sendAll(0, RequestBatcher.ALONE_MAX + 3);
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX);
-        passSilently();
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(3);
+        BatchScope.run(() -> {
+            for (int i = 0; i <= RequestBatcher.FULL_CALLS_MAX; i++) {
+                var _ = batcher.send(partition(1), large(), LATER);
+            }
+        });
+        pass(1_000);
+        assertThat(sent).hasSize(RequestBatcher.FULL_CALLS_MAX + 1);
 
         respond(sent.getLast());
-        runTimer();
-        sendAll(10, 12);
-        assertThat(sent).as("as if nothing were in flight").hasSize(RequestBatcher.ALONE_MAX + 3);
-        List.copyOf(sent).subList(0, RequestBatcher.ALONE_MAX).forEach(RequestBatcherTest::respond);
-        sendAll(20, 23);
+        sendAll(0, FEW + 1);
         assertThat(sent)
-                .as("those that end late are not counted twice")
-                .hasSize(2 * RequestBatcher.ALONE_MAX + 1);
+                .as("as if nothing were in flight")
+                .hasSize(RequestBatcher.FULL_CALLS_MAX + 1 + FEW);
+        respond(sent.getFirst());
+        assertThat(sent)
+                .as("a late end changes nothing")
+                .hasSize(RequestBatcher.FULL_CALLS_MAX + 1 + FEW);
     }
 
     /// Completing thousands of them recursively would overflow the stack and block the lane
     /// forever.
     @Test
     void failsExpiredRequestsWithoutSending() {
-        sendAll(0, RequestBatcher.ALONE_MAX);
-        Deadline past = Deadline.after(-1, TimeUnit.SECONDS);
+        sendAll(0, FEW);
+        Deadline soon = Deadline.after(1, TimeUnit.NANOSECONDS, clock);
         var late =
                 IntStream.range(0, RequestBatcher.WAITING_MAX - 1)
-                        .mapToObj(i -> batcher.send(partition(1), request(i), past))
+                        .mapToObj(i -> batcher.send(partition(1), request(i), soon))
                         .toList();
-        var inTime = send(partition(1), 7);
+        var inTime = batcher.send(partition(1), request(7), LATER);
+        nowNanos++;
 
         respond(sent.getFirst());
-        runTimer();
 
         assertThat(late)
                 .allSatisfy(reply ->
                         assertThat(((Attempt.Failed<WriteResponse>) reply.join()).failure().code())
                                 .isEqualTo(ErrorCode.DEADLINE_EXCEEDED));
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
+        assertThat(sent).hasSize(FEW + 1);
         respond(sent.getLast());
         assertThat(inTime).isCompleted();
     }
@@ -349,32 +242,31 @@ class RequestBatcherTest {
                 new Attempt.Failed<>(RequestFailure.of(ErrorCode.UNAVAILABLE, "no node"), false);
         RequestBatcher<WriteRequest, WriteResponse> failing =
                 new RequestBatcher<>(
-                        new WriteMerger(),
+                        merger(),
                         (partition, request, deadline) -> {
-                            if (first.size() == RequestBatcher.ALONE_MAX) {
-                                return CompletableFuture.completedFuture(rejected);
+                            if (first.size() == FEW) {
+                                return call(CompletableFuture.completedFuture(rejected));
                             }
                             first.add(new CompletableFuture<>());
-                            return first.getLast();
+                            return call(first.getLast());
                         },
                         this::after,
                         () -> nowNanos);
         List<CompletableFuture<Attempt<WriteResponse>>> replies = new ArrayList<>();
+        WriteRequest large = large();
         for (int i = 0; i < RequestBatcher.WAITING_MAX; i++) {
-            // An hour apart: each is a call of its own.
-            Deadline deadline = Deadline.after(i + 1, TimeUnit.HOURS);
-            replies.add(failing.send(partition(1), request(i), deadline));
+            replies.add(failing.send(partition(1), large, LATER));
         }
 
         first.getFirst().complete(rejected);
 
-        assertThat(replies.subList(RequestBatcher.ALONE_MAX, replies.size()))
+        assertThat(replies.subList(FEW, replies.size()))
                 .allSatisfy(reply -> assertThat(reply).isCompletedWithValue(rejected));
     }
 
     @Test
     void boundsTheQueue() {
-        for (int i = 0; i < RequestBatcher.ALONE_MAX + RequestBatcher.WAITING_MAX; i++) {
+        for (int i = 0; i < FEW + RequestBatcher.WAITING_MAX; i++) {
             assertThat(send(partition(1), i)).isNotDone();
         }
 
@@ -386,7 +278,7 @@ class RequestBatcherTest {
 
     @Test
     void sendsAtOnceWhileAnotherTableFillsItsLaneToThePartition() {
-        for (int i = 0; i < RequestBatcher.ALONE_MAX + RequestBatcher.WAITING_MAX; i++) {
+        for (int i = 0; i < FEW + RequestBatcher.WAITING_MAX; i++) {
             assertThat(batcher.send(partition(1), write("busy"), LATER)).isNotDone();
         }
 
@@ -410,10 +302,10 @@ class RequestBatcherTest {
         List<Context> contexts = new ArrayList<>();
         RequestBatcher<WriteRequest, WriteResponse> watched =
                 new RequestBatcher<>(
-                        new WriteMerger(),
+                        merger(),
                         (partition, request, deadline) -> {
                             contexts.add(Context.current());
-                            return new CompletableFuture<>();
+                            return call(new CompletableFuture<>());
                         },
                         this::after,
                         () -> nowNanos);
@@ -432,7 +324,7 @@ class RequestBatcherTest {
         List<Integer> calls = new ArrayList<>();
         RequestBatcher<WriteRequest, WriteResponse> broken =
                 new RequestBatcher<>(
-                        new WriteMerger(),
+                        merger(),
                         (partition, request, deadline) -> {
                             calls.add(request.getOperationsCount());
                             throw new IllegalStateException("bug");
@@ -462,7 +354,7 @@ class RequestBatcherTest {
     void eachReadGetsItsItemsAndTheLocksOnThem() {
         List<ReadRequest> requests = List.of(read("a", "b").build(), read("c").build());
         ReadMerger merger = new ReadMerger(unwritten -> false);
-        assertThat(merger.merged(requests).getKeys().getKeysList())
+        assertThat(merger.merged(requests, new long[2]).getKeys().getKeysList())
                 .extracting(ByteString::toStringUtf8)
                 .containsExactly("a", "b", "c");
         ReadResponse reply =
@@ -485,35 +377,37 @@ class RequestBatcherTest {
                 .isEqualTo(reply.toBuilder().removeItems(0).removeItems(0).build());
     }
 
-    /// Leaves one call with two requests in flight, and no other.
-    private void shareOneCall() {
-        sendAll(0, RequestBatcher.ALONE_MAX + 2);
-        List.copyOf(sent).forEach(RequestBatcherTest::respond);
-        assertThat(sent).hasSize(RequestBatcher.ALONE_MAX + 1);
-        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
-    }
-
-    private void runTimer() {
-        while (!timer.isEmpty()) {
+    /// Advances the time, and fires all timers.
+    private void pass(long millis) {
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        for (int left = timer.size(); left > 0; left--) {
             timer.remove().run();
         }
     }
 
     private void after(long nanos, Runnable task) {
-        if (nanos == RequestBatcher.SILENT_NANOS) {
-            looks.add(task);
-        } else {
-            waits.add(nanos);
-            timer.add(task);
-        }
+        timer.add(task);
     }
 
-    /// Advances time until the check for silent nodes runs.
-    private void passSilently() {
-        nowNanos += RequestBatcher.SILENT_NANOS;
-        List<Runnable> due = List.copyOf(looks);
-        looks.clear();
-        due.forEach(Runnable::run);
+    /// A merger that knows that the nodes keep each write's deadline.
+    static WriteMerger merger() {
+        WriteMerger merger = new WriteMerger();
+        merger.onResponse(WriteResponse.newBuilder().setLevel(Level.OF_BUILD.value()).build());
+        return merger;
+    }
+
+    @SuppressWarnings("unchecked")
+    static <R> RequestBatcher.Call<R> call(CompletableFuture<Attempt<R>> result) {
+        return new RequestBatcher.Call<>(result, () -> (Attempt<R>) TIMED_OUT);
+    }
+
+    /// A request that shares no call with another such one.
+    private static WriteRequest large() {
+        WriteRequest.Builder request = request(0).toBuilder();
+        request.getOperationsBuilder(0)
+                .getPutBuilder()
+                .setItem(ByteString.copyFrom(new byte[300_000]));
+        return request.build();
     }
 
     private void sendAll(int from, int to) {

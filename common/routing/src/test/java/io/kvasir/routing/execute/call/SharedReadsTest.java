@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
+import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.model.batch.BatchScope;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.key.KeyRange;
@@ -16,12 +17,10 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.proto.v1.Consistency;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -49,7 +48,6 @@ class SharedReadsTest {
     }
 
     private final List<Sent> sent = new ArrayList<>();
-    private final Queue<Runnable> timer = new ArrayDeque<>();
     private long nanos;
     private long storedVersion = 1;
     private final Deadline.Ticker clock =
@@ -64,9 +62,9 @@ class SharedReadsTest {
                     new ReadMerger(unwritten -> false),
                     (_, request, _) -> {
                         sent.add(new Sent(request, stored(request), new CompletableFuture<>()));
-                        return sent.getLast().reply();
+                        return RequestBatcherTest.call(sent.getLast().reply());
                     },
-                    (_, task) -> timer.add(task),
+                    (_, _) -> {},
                     () -> nanos);
 
     static Stream<ReadRequest> hotReads() {
@@ -87,13 +85,12 @@ class SharedReadsTest {
     @ParameterizedTest
     @MethodSource("hotReads")
     void readNeverJoinsACallInFlight(ReadRequest read) {
-        var early = together(List.of(read, read));
+        var early = together(Collections.nCopies(BatchPacer.FEW_REQUESTS, read));
         storedVersion = 2;
         var late = List.of(send(read), send(read));
 
         sent.getFirst().respond();
         assertThat(late).noneMatch(CompletableFuture::isDone);
-        List.copyOf(timer).forEach(Runnable::run);
         sent.getLast().respond();
 
         assertThat(sent).hasSize(2);
@@ -104,14 +101,13 @@ class SharedReadsTest {
     @ParameterizedTest
     @MethodSource("hotReads")
     void expiredCallerFailsAloneAndIsNotCounted(ReadRequest read) {
-        together(List.of(read, read));
+        together(Collections.nCopies(BatchPacer.FEW_REQUESTS, read));
         var expiring =
                 batcher.send(PARTITION, read, Deadline.after(1, TimeUnit.MILLISECONDS, clock));
         var waiting = List.of(send(read), send(read));
         nanos += TimeUnit.MILLISECONDS.toNanos(2);
 
         sent.getFirst().respond();
-        List.copyOf(timer).forEach(Runnable::run);
         sent.getLast().respond();
 
         assertThat(((Attempt.Failed<?>) expiring.getNow(null)).failure().code())
@@ -151,7 +147,10 @@ class SharedReadsTest {
 
         assertThat(sent)
                 .extracting(each -> each.request().getCallers(0))
-                .containsExactly(ReadMerger.KEY_CALLERS_MAX, ReadMerger.RANGE_CALLERS_MAX);
+                .containsOnly(
+                        ReadMerger.KEY_CALLERS_MAX,
+                        1000 % ReadMerger.KEY_CALLERS_MAX,
+                        ReadMerger.RANGE_CALLERS_MAX);
     }
 
     @Test

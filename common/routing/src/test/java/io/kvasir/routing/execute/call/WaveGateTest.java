@@ -18,6 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares simulated loads with and without waves. Urgent requests, which bypass the gate, are the
@@ -45,13 +46,16 @@ final class WaveGateTest {
                 .isGreaterThan(0.9 * run(false, thinking).throughput());
     }
 
+    /// Measures 100 s once trials are as rare as they get. That time includes one trial.
     @Test
+    @Tag("long")
     void keepsTailLatencyAtAFixedRate() {
         Consumer<Load> steady =
                 load -> {
                     load.arriveEvery(MILLI / 2);
-                    load.simulation.runFor(Duration.ofSeconds(20));
+                    load.simulation.runFor(Duration.ofSeconds(60));
                     load.latencies.clear();
+                    load.simulation.runFor(Duration.ofSeconds(80));
                 };
 
         assertThat(run(true, steady).percentile(0.99))
@@ -99,7 +103,7 @@ final class WaveGateTest {
         private final RandomGenerator random = simulation.random("load");
         private final RequestBatcher<WriteRequest, WriteResponse> batcher =
                 new RequestBatcher<>(
-                        new WriteMerger(), this::call, this::after, simulation::nanoTime);
+                        RequestBatcherTest.merger(), this::call, this::after, simulation::nanoTime);
         private final List<Long> latencies = new ArrayList<>();
 
         /// The partition of each request without a response.
@@ -155,7 +159,7 @@ final class WaveGateTest {
                             });
         }
 
-        private CompletableFuture<Attempt<WriteResponse>> call(
+        private RequestBatcher.Call<WriteResponse> call(
                 Partition partition, WriteRequest request, Deadline unused) {
             var reply = new CompletableFuture<Attempt<WriteResponse>>();
             if (partition.id().value() != stuckPartition) {
@@ -169,7 +173,7 @@ final class WaveGateTest {
                         busyUntilNanos - now,
                         () -> reply.complete(new Attempt.Responded<>(response)));
             }
-            return reply;
+            return RequestBatcherTest.call(reply);
         }
 
         private void after(long nanos, Runnable task) {
