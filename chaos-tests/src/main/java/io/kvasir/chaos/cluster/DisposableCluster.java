@@ -9,6 +9,7 @@ import io.kvasir.launcher.Starter;
 import io.kvasir.machine.MachineDirectory;
 import io.kvasir.runtime.port.LoopbackPorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -203,6 +204,11 @@ public final class DisposableCluster implements AutoCloseable {
         return routers().stream()
                 .map(router -> router.host() + ":" + router.setting("dynamodb-port"))
                 .toList();
+    }
+
+    /// The URL of each control plane's HTTP port.
+    public List<URI> consoles() {
+        return controlPlanes().stream().map(each -> each.url("http-port", "http-tls")).toList();
     }
 
     /// `host:port` of each control plane.

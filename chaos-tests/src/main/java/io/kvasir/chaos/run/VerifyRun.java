@@ -140,9 +140,10 @@ public final class VerifyRun {
             try (var _ = new WaitNotice(log, "the tables and " + plan.items() + " items")) {
                 workload.prepare();
             }
-            features.ifPresent(all -> workload.prepareUsers(all.users()));
+            features.ifPresent(
+                    all -> workload.prepareUsers(all.users(), cluster.orElseThrow().consoles()));
             if (options.topology().machines()) {
-                workload.prepareUsers("{\"users\": {}}");
+                workload.prepareUsers("{\"users\": {}}", cluster.orElseThrow().consoles());
                 workload.prepareBackupSetup(
                         cluster.orElseThrow().archive().path(),
                         options.work().resolve("recovery-file"));

@@ -40,8 +40,14 @@ public final class Connections implements Network, AutoCloseable {
 
     /// A Java client of routers.
     public Switchable<KvasirClient> client(KvasirClient.Builder builder) {
+        return client(builder, user);
+    }
+
+    /// @param caller empty for a client without credentials
+    public Switchable<KvasirClient> client(
+            KvasirClient.Builder builder, Optional<Credentials> caller) {
         KvasirClient.Builder named =
-                user.map(key -> builder.credentials(key.accessKeyId(), key.secret()))
+                caller.map(key -> builder.credentials(key.accessKeyId(), key.secret()))
                         .orElse(builder);
         return add(
                 named::build,

@@ -16,6 +16,11 @@ record AccessClient(String table, DynamoDbCaller tenant, RandomGenerator random,
     /// Creates the table. Called before the first fault.
     void open(DynamoDbCaller admin) {
         recorder.compared(CHECKER, 0, List.of());
+        createTable(admin, table);
+    }
+
+    /// Creates a table whose resource policy denies `DeleteItem` to everybody.
+    static void createTable(DynamoDbCaller admin, String table) {
         String policy =
                 """
                 {"Version":"2012-10-17","Statement":[{"Effect":"Deny","Principal":"*",\

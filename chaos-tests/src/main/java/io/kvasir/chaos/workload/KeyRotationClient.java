@@ -6,6 +6,7 @@ import io.kvasir.access.user.UsersDocument;
 import io.kvasir.chaos.workload.DynamoDbCaller.Response;
 import io.kvasir.client.ClusterAdmin;
 import io.kvasir.client.KvasirException;
+import io.kvasir.client.transport.Credentials;
 import io.kvasir.proto.v1.ConfigChange;
 import io.kvasir.proto.v1.GetUsersResponse;
 import io.kvasir.proto.v1.PutUsersRequest;
@@ -52,15 +53,30 @@ final class KeyRotationClient implements ClientStep {
     /// Adds the users of a file, and waits until all routers have them. Called before the first
     /// fault.
     void open(String added) {
-        BooleanSupplier isEverywhere =
-                () ->
-                        put(
-                                                admin.users(),
-                                                file ->
-                                                        UsersDocument.addAll(
-                                                                file, UsersDocument.parse(added)))
-                                        .size()
-                                == routers.size();
+        putEverywhere(file -> UsersDocument.addAll(file, UsersDocument.parse(added)));
+    }
+
+    /// Adds a user who may read items and see the console, and removes it again. Waits until all
+    /// routers have each change. Called before the first fault.
+    Credentials removedKey() {
+        AccessKey key = AccessKey.generate();
+        putEverywhere(file -> {
+            ObjectNode user = file.withObject("/users/removed");
+            user.putArray("keys").add(key.toJson());
+            ObjectNode statement = user.withObject("/policies/read/Statement");
+            statement.put("Effect", "Allow").put("Resource", "*");
+            statement
+                    .putArray("Action")
+                    .add("dynamodb:GetItem")
+                    .add("dynamodb:DescribeTable")
+                    .add("kvasir:ViewConsole");
+        });
+        putEverywhere(file -> file.withObject("/users").remove("removed"));
+        return new Credentials(key.id(), key.secret());
+    }
+
+    private void putEverywhere(Consumer<ObjectNode> edit) {
+        BooleanSupplier isEverywhere = () -> put(admin.users(), edit).size() == routers.size();
         if (!Polling.until(isEverywhere, PAUSE, Duration.ofMinutes(1))) {
             throw new IllegalStateException("the users did not reach all of " + addresses);
         }

@@ -15,6 +15,7 @@ import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.history.Action;
 import io.kvasir.testkit.history.FinalItem;
 import io.kvasir.testkit.history.Result;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +78,7 @@ public final class Workload implements AutoCloseable {
     private Optional<StreamClient> streams = Optional.empty();
     private Optional<RecoveryFileClient> recoveryFiles = Optional.empty();
     private Optional<BulkClient> bulk = Optional.empty();
+    private Optional<LockoutClient> lockout = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
     private final List<ClientStep> optionalSteps = new ArrayList<>();
@@ -207,9 +209,11 @@ public final class Workload implements AutoCloseable {
         dataSet.load();
     }
 
-    /// Gives the cluster these users, and adds the client that replaces keys. Needs
-    /// `cluster-config`.
-    public void prepareUsers(String file) {
+    /// Gives the cluster these users, and adds the clients that replace keys and that must be
+    /// locked out. Needs `cluster-config`.
+    ///
+    /// @param consoles the HTTP ports of the control planes
+    public void prepareUsers(String file, List<URI> consoles) {
         List<DynamoDbCaller> routers =
                 dynamoDbEndpoints.stream()
                         .map(each -> new DynamoDbCaller(List.of(each), connections, TIMEOUT))
@@ -218,6 +222,13 @@ public final class Workload implements AutoCloseable {
         var rotation = new KeyRotationClient(client.get().admin(), endpoints, routers, recorder);
         rotation.open(file);
         optionalSteps.add(rotation);
+        String table = plan.prefix() + "lockout";
+        try (var admin = new DynamoDbCaller(dynamoDbEndpoints, connections, FINAL_TIMEOUT)) {
+            AccessClient.createTable(admin, table);
+        }
+        lockout = Optional.of(new LockoutClient(table, connections, TIMEOUT, recorder));
+        lockout.get().addAll(endpoints, dynamoDbEndpoints, consoles, rotation.removedKey());
+        optionalSteps.add(lockout.get());
     }
 
     /// Adds the checks of a backup schedule. Needs `cluster-config`.
@@ -576,6 +587,7 @@ public final class Workload implements AutoCloseable {
     @Override
     public void close() {
         threads.close();
+        lockout.ifPresent(LockoutClient::close);
         group.ifPresent(GroupClient::close);
         trigger.ifPresent(TriggerClient::close);
         paths.forEach(AccessPath::close);
