@@ -55,6 +55,18 @@ public final class OwnerOnly {
         }
     }
 
+    /// Like [#directory], for one that must not stay open.
+    ///
+    /// @throws IllegalStateException with the remedy
+    public static void requireDirectory(Path directory) throws IOException {
+        if (!directory(directory)) {
+            throw new IllegalStateException(
+                    "every account can read "
+                            + directory
+                            + "; give it to the server's user, with mode 0700");
+        }
+    }
+
     private static FileAttribute<?>[] mode(Path path, String mode) {
         return hasModes(path)
                 ? new FileAttribute<?>[] {

@@ -44,8 +44,8 @@ final class DiskWatch extends WitnessGrpc.WitnessImplBase {
     /// The log goes last, because it holds the verdict.
     private static final List<String> FILES = List.of("state.snapshot", "identity", "raft");
 
-    private static final String REVERTED = "reverted";
-    private static final String FORKED = "forked";
+    static final String REVERTED = "reverted";
+    static final String FORKED = "forked";
 
     private final ControlPlaneConfig config;
     private final RatisReplicationServer replication;

@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.random.RandomGenerator;
-import org.slf4j.LoggerFactory;
 
 /// The storage id of a data directory, generated on first use and lost with its contents. A member
 /// that lost its directory is a new member and never votes under its old identity.
@@ -18,8 +19,7 @@ final class StorageIdentity {
 
     static StorageId of(Path data, RandomGenerator random) throws IOException {
         if (!OwnerOnly.directory(data)) {
-            LoggerFactory.getLogger(StorageIdentity.class)
-                    .warn("Every account can read {}; use a directory of the server's own", data);
+            closeContent(data);
         }
         DurableFiles.syncDirectory(data);
         Path file = data.resolve("identity");
@@ -28,5 +28,20 @@ final class StorageIdentity {
             DurableFiles.replace(file, StandardCharsets.US_ASCII.encode(id));
         }
         return new StorageId(Files.readString(file).strip());
+    }
+
+    /// Protects the state in a directory that cannot be closed, such as the root of a volume. New
+    /// snapshots are private by themselves.
+    private static void closeContent(Path data) throws IOException {
+        OwnerOnly.requireDirectory(data.resolve("raft"));
+        for (String name : List.of(DiskWatch.REVERTED, DiskWatch.FORKED)) {
+            if (Files.exists(data.resolve(name))) {
+                OwnerOnly.requireDirectory(data.resolve(name));
+            }
+        }
+        Path snapshot = data.resolve("state.snapshot");
+        if (Files.exists(snapshot)) {
+            Files.setPosixFilePermissions(snapshot, PosixFilePermissions.fromString("rw-------"));
+        }
     }
 }

@@ -57,7 +57,7 @@ final class SnapshotFile implements SnapshotStore {
 
     @Override
     public void write(Applied applied) throws IOException {
-        DurableFiles.replace(file, ByteBuffer.wrap(encode(applied)));
+        DurableFiles.replace(file, ByteBuffer.wrap(encode(applied)), DurableFiles.Readers.OWNER);
     }
 
     static byte[] encode(Applied applied) {

@@ -21,12 +21,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /// The node's data directory, locked while the node runs and marked with its identity. The storage
 /// id is generated when an empty directory is first used and lasts as long as its contents.
@@ -81,12 +79,8 @@ final class DataDirectory implements NodeRecords, AutoCloseable {
 
     /// Protects the items in a root that the node cannot close, such as that of a mounted volume.
     private void closeSubdirectories() throws IOException {
-        for (Path each : List.of(store(), raft())) {
-            if (!OwnerOnly.directory(each)) {
-                LoggerFactory.getLogger(DataDirectory.class)
-                        .warn("Every account can read {}; give it to the node's user", each);
-            }
-        }
+        OwnerOnly.requireDirectory(store());
+        OwnerOnly.requireDirectory(raft());
     }
 
     private static FileChannel lock(Path root) throws IOException {

@@ -1,6 +1,7 @@
 package io.kvasir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvasir.model.cluster.Deployment;
 import io.kvasir.model.cluster.NodeId;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,5 +26,16 @@ class DataDirectoryTest {
 
         assertThat(Files.getPosixFilePermissions(root.resolve(closed)))
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void rejectsAStoreThatStaysOpen(@TempDir Path root) throws Exception {
+        Files.setAttribute(root, "unix:mode", 01777);
+        Files.setAttribute(Files.createDirectory(root.resolve("store")), "unix:mode", 01777);
+
+        assertThatThrownBy(() ->
+                        DataDirectory.open(
+                                root, new NodeId("a"), Deployment.SEPARATE_SERVERS, new Random(1)))
+                .hasMessageContaining("every account can read");
     }
 }

@@ -84,10 +84,9 @@ final class GrpcApi {
                         new MachinesProxy(core, dispatcher),
                         new LinkedRegionsService(linker, dispatcher),
                         new ClusterProxy(core, dispatcher));
+        var ofJobs = shared.jobs().grpc(dispatcher, shared.operations(), shared.encryption());
         Stream<BindableService> guarded =
-                Stream.concat(services, shared.jobs().grpc(dispatcher, shared.operations()))
-                        .map(shared::served)
-                        .map(console::offer);
+                Stream.concat(services, ofJobs).map(shared::served).map(console::offer);
         RpcServer grpc =
                 RpcServer.start(
                         shared.network(),
@@ -129,7 +128,8 @@ final class GrpcApi {
                 tableWarnings(shared, shared.core()),
                 dynamodb.arn(),
                 shared.review(),
-                dynamodb.emulation().storesPolicies());
+                dynamodb.emulation().storesPolicies(),
+                shared.encryption()::requireForGrpc);
     }
 
     private static TableWarnings tableWarnings(RouterServices shared, RoutingCore core) {

@@ -35,6 +35,7 @@ import io.kvasir.router.config.HeldArchive;
 import io.kvasir.router.config.PrivateFiles;
 import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.Features;
+import io.kvasir.router.dynamodb.operation.TableEncryption;
 import io.kvasir.router.grpc.BackupAdminService;
 import io.kvasir.router.grpc.BackupsService;
 import io.kvasir.router.grpc.BulkOperationsService;
@@ -271,9 +272,10 @@ final class JobServices {
     }
 
     /// @param operations executes the DynamoDB calls that other regions forward
-    Stream<BindableService> grpc(CallDispatcher dispatcher, ApiOperations operations) {
+    Stream<BindableService> grpc(
+            CallDispatcher dispatcher, ApiOperations operations, TableEncryption encryption) {
         return Stream.of(
-                new BackupsService(backups, dispatcher),
+                new BackupsService(backups, dispatcher, encryption::requireForGrpc),
                 new BackupAdminService(setupEditor, confirmation, backups, dispatcher),
                 new BulkOperationsService(bulk, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),

@@ -9,6 +9,7 @@ import io.kvasir.router.config.ConfigEditor;
 import io.kvasir.router.dynamodb.ApiOperations;
 import io.kvasir.router.dynamodb.UnknownMembers;
 import io.kvasir.router.dynamodb.operation.ArnScope;
+import io.kvasir.router.dynamodb.operation.TableEncryption;
 import io.kvasir.router.grpc.AccessInterceptor;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.limit.RequestLimit;
@@ -54,6 +55,10 @@ record RouterServices(
 
     boolean hasEncryptedVolumes() {
         return held.map(RouterClusterConfig::config).orElse(config).security().encryptedVolumes();
+    }
+
+    TableEncryption encryption() {
+        return TableEncryption.of(config.dynamodb().emulation(), this::hasEncryptedVolumes);
     }
 
     DataPlane served(DataPlane cached) {

@@ -4,9 +4,13 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.proto.v1.BackupsGrpc;
+import java.util.function.Consumer;
 
 /// The `kvasir.v1.Backups` service.
-public record BackupsService(Backups backups, CallDispatcher dispatcher)
+///
+/// @param encryption takes whether a request enables encryption, and may reject that
+public record BackupsService(
+        Backups backups, CallDispatcher dispatcher, Consumer<Boolean> encryption)
         implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
@@ -20,7 +24,12 @@ public record BackupsService(Backups backups, CallDispatcher dispatcher)
                 .blocking(
                         BackupsGrpc.getListRecoverableTablesMethod(),
                         backups::listRecoverableTables)
-                .blocking(BackupsGrpc.getRestoreTableMethod(), backups::restoreTable)
+                .blocking(
+                        BackupsGrpc.getRestoreTableMethod(),
+                        (request, caller) -> {
+                            encryption.accept(request.getServerSideEncryption());
+                            return backups.restoreTable(request, caller);
+                        })
                 .blocking(BackupsGrpc.getDescribeRestoreMethod(), backups::describeRestore)
                 .blocking(BackupsGrpc.getRestoreItemsMethod(), backups::restoreItems)
                 .blocking(BackupsGrpc.getDescribeScheduleMethod(), backups::describeSchedule)

@@ -41,6 +41,7 @@ import io.kvasir.routing.execute.index.ReindexRun;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// The `kvasir.v1.Tables` service. It forwards requests to the control plane's leader and updates
 /// the cached map from each response immediately. Index repairs go to the table's partitions.
@@ -52,9 +53,11 @@ public final class TablesProxy implements BindableService {
     private final TableArn arns;
     private final Optional<DenyReview> review;
     private final boolean storesPolicies;
+    private final Consumer<Boolean> encryption;
 
     /// @param review empty if the router has no users
     /// @param storesPolicies whether it then still accepts resource policies
+    /// @param encryption takes whether a request enables encryption, and may reject that
     public TablesProxy(
             RoutingCore core,
             GlobalTables global,
@@ -62,7 +65,9 @@ public final class TablesProxy implements BindableService {
             TableWarnings warnings,
             TableArn arns,
             Optional<DenyReview> review,
-            boolean storesPolicies) {
+            boolean storesPolicies,
+            Consumer<Boolean> encryption) {
+        this.encryption = encryption;
         this.core = core;
         this.global = global;
         this.dispatcher = dispatcher;
@@ -88,6 +93,7 @@ public final class TablesProxy implements BindableService {
     private CompletableFuture<TableResponse> createTable(
             CreateTableRequest request, Caller caller) {
         JobTable.requireOther(new TableName(request.getTable()));
+        encryption.accept(request.getSettings().getServerSideEncryption());
         if (request.getSettings().hasResourcePolicy()) {
             validate(request.getSettings().getResourcePolicy(), false);
             ResourcePolicyCheck.requireEnforced(
@@ -103,6 +109,14 @@ public final class TablesProxy implements BindableService {
 
     private CompletableFuture<TableResponse> updateTable(
             UpdateTableRequest request, Caller caller) {
+        if (request.getServerSideEncryption()) {
+            // A table that has requested it before may repeat that.
+            encryption.accept(
+                    core.tables()
+                            .cached(new TableName(request.getTable()))
+                            .filter(table -> table.settings().serverSideEncryption())
+                            .isEmpty());
+        }
         if (request.getResourcePolicyChange().hasPolicy()) {
             validate(
                     request.getResourcePolicyChange().getPolicy(),

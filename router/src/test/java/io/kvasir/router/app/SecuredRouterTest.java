@@ -87,6 +87,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -499,6 +500,17 @@ class SecuredRouterTest {
                 assertThat(result).contains("PERMISSION_DENIED", "Check has no access rule");
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CreateTable, table:'new' settings{server_side_encryption:true}",
+        "UpdateTable, table:'other' server_side_encryption:true",
+        "RestoreTable, source{@T} target_table:'new' server_side_encryption:true"
+    })
+    void rejectsEncryptionOnPlainVolumes(String method, String request) {
+        assertThat(call(shared.as("root"), method, request))
+                .contains("INVALID_ARGUMENT", "encrypted-volumes=true");
     }
 
     @Test

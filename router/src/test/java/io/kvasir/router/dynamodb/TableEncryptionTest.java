@@ -28,6 +28,7 @@ class TableEncryptionTest {
                 "ImportTable | InputFormat:'CSV',S3BucketSource:{S3Bucket:'b'},TableCreationParameters:{"
                         + DEFINITION
                         + "}",
+                "ExportTableToPointInTime | TableArn:'arn:aws:dynamodb:us-east-1:123456789012:table/tab',S3Bucket:'b',S3SseAlgorithm:'AES256'",
                 "RestoreTableToPointInTime | SourceTableName:'tab',TargetTableName:'new',UseLatestRestorableTime:true,SSESpecificationOverride:{Enabled:true}"
             })
     void rejectsEncryptionOnPlainVolumes(String operation, String members) {

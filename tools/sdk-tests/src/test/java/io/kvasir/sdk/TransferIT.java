@@ -573,6 +573,7 @@ class TransferIT {
     private List<JsonNode> records(ExportDescription export) throws Exception {
         assertThat(export.failureMessage()).isNull();
         JsonNode summary = manifest(export.exportManifest()).getFirst();
+        assertThat(summary.get("s3SseAlgorithm").isNull()).isTrue();
         List<JsonNode> records = new ArrayList<>();
         for (JsonNode file : manifest(summary.get("manifestFilesS3Key").asText())) {
             records.addAll(

@@ -147,7 +147,7 @@ public final class ExportLayout {
                         TIME.format(Instant.ofEpochMilli(export.getToMillis())))
                 .put("s3Bucket", request.getBucket())
                 .put("s3Prefix", request.getPrefix().isEmpty() ? null : request.getPrefix())
-                .put("s3SseAlgorithm", "AES256")
+                .putNull("s3SseAlgorithm")
                 .putNull("s3SseKmsKeyId")
                 .put("manifestFilesS3Key", key(FILES))
                 .put("billedSizeBytes", export.getItemBytes())

@@ -59,11 +59,7 @@ public final class Core {
         this.streams = streams;
         this.timeout = timeout;
         this.emulation = emulation;
-        this.encryption =
-                new TableEncryption(() ->
-                        emulation.isLenient()
-                                || emulation.isTrial()
-                                || encryptedVolumes.getAsBoolean());
+        this.encryption = TableEncryption.of(emulation, encryptedVolumes);
         this.scope = scope;
     }
 

@@ -81,6 +81,7 @@ public record BulkPutOperations(Core core, TableArn arn, BulkJobs jobs) {
         require(!"ION".equals(input.text("InputFormat")), TransferOperations.NO_ION);
         require(!reports.isEmpty(), "OutputType must have ERROR, CONDITION_CHECK_FAILURE or both");
         TransferOperations.requireNoKms(output);
+        core.encryption().requireForOutput(output);
         ObjectNode parameters = (ObjectNode) TransferDescriptions.json(request);
         return BulkPutRequest.newBuilder()
                 .setClientToken(TransferOperations.token(request))

@@ -20,6 +20,7 @@ import io.kvasir.proto.internal.v1.ExportState;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.operation.TableArn;
+import io.kvasir.router.dynamodb.operation.TableEncryption;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -35,7 +36,7 @@ final class TransferDescriptions {
 
     private TransferDescriptions() {}
 
-    static ObjectNode ofExport(Job job) {
+    static ObjectNode ofExport(Job job, TableEncryption encryption) {
         ExportState state = job.state(ExportState.parser());
         ExportRequest request = state.getRequest();
         ExportLayout layout = new ExportLayout(TransferRecords.publicId(job), request);
@@ -46,11 +47,13 @@ final class TransferDescriptions {
                         .put("TableId", state.getTo().getTable().getId())
                         .put("ClientToken", request.getClientToken())
                         .put("S3Bucket", request.getBucket())
-                        .put("S3SseAlgorithm", "AES256")
                         .put("ExportFormat", "DYNAMODB_JSON")
                         .put("ExportType", layout.type())
                         .put("ItemCount", state.getItems())
                         .put("BilledSizeBytes", state.getItemBytes());
+        if (encryption.isAvailable().getAsBoolean()) {
+            export.put("S3SseAlgorithm", "AES256");
+        }
         if (!request.getPrefix().isEmpty()) {
             export.put("S3Prefix", request.getPrefix());
         }

@@ -82,7 +82,7 @@ public final class TransferOperations {
                 new Kind(
                         "Export",
                         transfers.exports(),
-                        TransferDescriptions::ofExport,
+                        job -> TransferDescriptions.ofExport(job, core.encryption()),
                         "ExportDescription",
                         DynamoDbErrorType.EXPORT_NOT_FOUND,
                         DynamoDbErrorType.EXPORT_CONFLICT,
@@ -230,6 +230,7 @@ public final class TransferOperations {
     private ExportRequest exportRequest(Structure request) {
         require(!"ION".equals(request.text("ExportFormat")), NO_ION);
         requireNoKms(request);
+        core.encryption().requireForOutput(request);
         String table = Core.name(request.text("TableArn", "")).value();
         ExportRequest.Builder export =
                 ExportRequest.newBuilder()
