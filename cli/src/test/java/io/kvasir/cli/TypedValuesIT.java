@@ -186,6 +186,20 @@ class TypedValuesIT {
                 .contains("no sampled item has mdae");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"made <> :v", "not made = :v", "mdae <> :v"})
+    void bulkDeleteRejectsANegationThatSelectsByMistake(String filter) {
+        ok("table create T -p id");
+        ok("item put T id=a made=\"2025\"");
+
+        Ran ran = run("bulk delete T --yes --value :v=2025", "--filter", filter);
+
+        assertThat(ran.status()).isEqualTo(2);
+        assertThat(ran.err()).contains("is taken as 2025 (N)", "--unchecked");
+        assertThat(ok("bulk delete T --unchecked --value :v=2025", "--filter", filter).out())
+                .startsWith("deleted 1 item");
+    }
+
     @Test
     @EnabledOnOs(OS.LINUX)
     @Timeout(120)

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 public final class BulkDeleteCommand implements Callable<Integer> {
     private static final int SAMPLE_ITEMS = 1000;
+    private static final Pattern NEGATION = Pattern.compile("(?i)<>|\\bNOT\\b");
 
     private final Screen screen;
 
@@ -65,6 +67,12 @@ public final class BulkDeleteCommand implements Callable<Integer> {
 
     @Option(names = "--dry-run", description = "Only count the items.")
     private boolean dryRun;
+
+    @Option(
+            names = "--unchecked",
+            description =
+                    "Run a filter with <> or NOT although sampled items have another type for its attribute, or lack it.")
+    private boolean isUnchecked;
 
     @Option(
             names = "--max-write-units",
@@ -163,7 +171,8 @@ public final class BulkDeleteCommand implements Callable<Integer> {
         Sample sample =
                 query.map(keys -> Sample.of(client, keys.strong(), SAMPLE_ITEMS))
                         .orElseGet(() -> Sample.of(client, Scan.of(table).strong(), SAMPLE_ITEMS));
-        ValueTypes types = ValueTypes.of(screen, description).checkedBeforeDeleting(sample);
+        ValueTypes types =
+                ValueTypes.of(screen, description).checkedBeforeDeleting(sample, this::doubt);
         Expression matches =
                 filter == null
                         ? Expression.NONE
@@ -181,6 +190,18 @@ public final class BulkDeleteCommand implements Callable<Integer> {
                         matches,
                         sample,
                         name -> schema.filter(key -> key.isKeyAttribute(name)).isPresent()));
+    }
+
+    /// A negation selects every item whose attribute is missing or has another type. A warning of
+    /// that is enough only if somebody reads it before anything is deleted.
+    private void doubt(String reason) {
+        boolean isNegated = filter != null && NEGATION.matcher(filter).find();
+        if (isNegated && !dryRun && !isUnchecked && !confirmation.willAsk(screen)) {
+            throw new InvalidArgumentException(
+                    reason
+                            + ". With <> or NOT, the filter selects all such items. Correct it, or check it with --dry-run and add --unchecked");
+        }
+        screen.warn(reason);
     }
 
     private Query query(KeySchema schema, String partitionKeyValue) {

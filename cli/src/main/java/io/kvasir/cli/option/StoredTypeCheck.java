@@ -2,18 +2,18 @@ package io.kvasir.cli.option;
 
 import io.kvasir.cli.option.ValueUses.Role;
 import io.kvasir.cli.option.ValueUses.Use;
-import io.kvasir.cli.terminal.Screen;
 import io.kvasir.model.Plural;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// A comparison of a value's type with the types that a sample of items has for an attribute.
 ///
 /// @param isDestructive whether to warn also if the sample cannot tell the type
-record StoredTypeCheck(Screen screen, Sample sample, boolean isDestructive) {
+record StoredTypeCheck(Consumer<String> warnings, Sample sample, boolean isDestructive) {
     private static final String NULL = "NULL";
 
     /// Null is common beside any type, so it is never reported.
@@ -46,7 +46,7 @@ record StoredTypeCheck(Screen screen, Sample sample, boolean isDestructive) {
             return;
         }
         String other = others.getFirst();
-        screen.warn(
+        warnings.accept(
                 "%s is taken as %s, but %s %s type %s in %d of %s; values of different types are never equal%s"
                         .formatted(
                                 label,
@@ -66,7 +66,7 @@ record StoredTypeCheck(Screen screen, Sample sample, boolean isDestructive) {
         if (!isDestructive || (content.items().isEmpty() && content.isWhole())) {
             return;
         }
-        screen.warn(
+        warnings.accept(
                 "%s is taken as %s, which could not be checked: %s"
                         .formatted(
                                 label,

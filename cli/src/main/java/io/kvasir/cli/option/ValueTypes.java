@@ -20,6 +20,7 @@ import io.kvasir.model.key.KeyType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A parser of the values that a command compares with a table's attributes, or assigns to them.
 ///
@@ -41,7 +42,7 @@ public final class ValueTypes {
     /// @param table empty if its keys are unknown
     public static ValueTypes of(Screen screen, Optional<TableDescription> table) {
         return new ValueTypes(
-                screen, table, new StoredTypeCheck(screen, Sample.of(List.of()), false));
+                screen, table, new StoredTypeCheck(screen::warn, Sample.of(List.of()), false));
     }
 
     /// Empty if the user may not describe the table, which the command itself does not require.
@@ -54,12 +55,12 @@ public final class ValueTypes {
     }
 
     public ValueTypes checkedAgainst(Sample sample) {
-        return new ValueTypes(screen, table, new StoredTypeCheck(screen, sample, false));
+        return new ValueTypes(screen, table, new StoredTypeCheck(screen::warn, sample, false));
     }
 
     /// Like [#checkedAgainst], and also warns if the sample cannot tell a type.
-    public ValueTypes checkedBeforeDeleting(Sample sample) {
-        return new ValueTypes(screen, table, new StoredTypeCheck(screen, sample, true));
+    public ValueTypes checkedBeforeDeleting(Sample sample, Consumer<String> warnings) {
+        return new ValueTypes(screen, table, new StoredTypeCheck(warnings, sample, true));
     }
 
     /// The new value of a top-level attribute.
