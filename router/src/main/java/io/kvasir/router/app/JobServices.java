@@ -212,7 +212,10 @@ final class JobServices {
             Set<String> others = runner.kinds();
             backups.start(runner, name);
             backupKinds = Set.copyOf(Sets.difference(runner.kinds(), others));
-            transfers.register(runner, this::rights);
+            transfers.register(
+                    runner,
+                    (owner, archive, key) ->
+                            rights(owner).requireObject("GetObject", archive, key));
             Set<String> onArchives = Set.copyOf(Sets.difference(runner.kinds(), others));
             runner.takeOnly(job -> !onArchives.contains(job.kind()) || backups.allows(job));
             measureJobs();

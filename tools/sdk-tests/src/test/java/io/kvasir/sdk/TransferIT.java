@@ -17,18 +17,15 @@ import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.MemoryJobStore;
-import io.kvasir.jobs.bulk.BulkRights;
+import io.kvasir.jobs.transfer.ImportRights;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.launcher.RunningCluster;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeyType;
-import io.kvasir.model.table.Table;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.BulkOwner;
-import io.kvasir.proto.internal.v1.BulkState;
 import io.kvasir.proto.internal.v1.ImportRequest;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.proto.v1.ClusterGrpc;
@@ -37,7 +34,6 @@ import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.events.RoutingEvents;
-import io.kvasir.routing.request.WriteOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -404,7 +400,8 @@ class TransferIT {
                         .getBytes(UTF_8));
         BreakingStore store = new BreakingStore(bucket, new ArrayList<>());
 
-        ImportState state = runImport("resumed", store, BulkRights.ALL).state(ImportState.parser());
+        ImportState state =
+                runImport("resumed", store, (_, _, _) -> {}).state(ImportState.parser());
 
         assertThat(List.of(state.getImported(), state.getErrors())).containsExactly(5001L, 1L);
         assertThat(store.opened).containsSubsequence("resumed/2", "resumed/2");
@@ -417,12 +414,12 @@ class TransferIT {
             bucket.put(key, "id\n1\n".getBytes(UTF_8));
         }
 
-        assertThat(runImport("open", bucket, new WithoutPay(0)).status())
+        assertThat(runImport("open", bucket, withoutPay(0)).status())
                 .isEqualTo(Job.Status.SUCCEEDED);
         for (Job denied :
                 List.of(
-                        runImport("closed", bucket, new WithoutPay(0)),
-                        runImport("late", bucket, new WithoutPay(1)))) {
+                        runImport("closed", bucket, withoutPay(0)),
+                        runImport("late", bucket, withoutPay(1)))) {
             ImportState state = denied.state(ImportState.parser());
             assertThat(state.getFailure()).contains("S3AccessDenied", "/pay");
             assertThat(state.getImported()).isZero();
@@ -430,39 +427,17 @@ class TransferIT {
     }
 
     /// Rights that lose the objects named `pay` after so many checks.
-    private static final class WithoutPay implements BulkRights {
-        private final AtomicInteger allowed;
-
-        WithoutPay(int checks) {
-            allowed = new AtomicInteger(checks);
-        }
-
-        @Override
-        public void requireObject(String action, String archive, String key) {
-            if (!mayReadObject(archive, key)) {
+    private static ImportRights withoutPay(int checks) {
+        AtomicInteger allowed = new AtomicInteger(checks);
+        return (_, _, key) -> {
+            if (key.endsWith("/pay") && allowed.getAndDecrement() <= 0) {
                 throw new RequestFailedException(ErrorCode.PERMISSION_DENIED, key);
             }
-        }
-
-        @Override
-        public boolean mayReadObject(String archive, String key) {
-            return !key.endsWith("/pay") || allowed.getAndDecrement() > 0;
-        }
-
-        @Override
-        public void requireTable(BulkState job, Table table) {}
-
-        @Override
-        public void requirePut(Table table, Item item, WriteOptions options) {}
-
-        @Override
-        public boolean mayRead(Table table, Item key) {
-            return true;
-        }
+        };
     }
 
     /// Imports a directory of CSV files into a table of its name, with a job runner of its own.
-    private Job runImport(String name, ObjectStore store, BulkRights rights) {
+    private Job runImport(String name, ObjectStore store, ImportRights rights) {
         ImportRequest.Builder request =
                 ImportRequest.newBuilder()
                         .setClientToken(name)
@@ -494,7 +469,7 @@ class TransferIT {
                     request.build(),
                     Optional.of(BulkOwner.getDefaultInstance()),
                     Caller.anonymous("ImportTable", Deadline.after(1, TimeUnit.MINUTES)));
-            transfers.register(runner, _ -> rights);
+            transfers.register(runner, rights);
             runner.start();
             return await().atMost(WAIT)
                     .until(

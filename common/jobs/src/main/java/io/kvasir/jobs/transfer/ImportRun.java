@@ -10,21 +10,18 @@ import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.Parts;
-import io.kvasir.jobs.bulk.BulkRights;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
-import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.routing.ManagedTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
 
@@ -32,13 +29,12 @@ import java.util.stream.IntStream;
 /// table. With invalid records the import fails, but its table keeps the valid items.
 ///
 /// @param counts the number of parts for so many bytes
-/// @param rights returns the current rights of an import's caller
 public record ImportRun(
         Jobs jobs,
         Archives archives,
         ManagedTables tables,
         LongToIntFunction counts,
-        Function<BulkOwner, BulkRights> rights)
+        ImportRights rights)
         implements JobHandler {
     static final String DELETED = Transfers.CANCELLED + ": the table was deleted";
     private static final int OBJECTS_MAX = 50_000;
@@ -60,12 +56,11 @@ public record ImportRun(
     }
 
     /// Returns the import's failure if its caller may not read an object.
-    static Optional<String> denial(
-            Function<BulkOwner, BulkRights> rights, ImportState.Builder state, String key) {
+    static Optional<String> denial(ImportRights rights, ImportState.Builder state, String key) {
         try {
             if (state.hasRestrictedOwner()) {
-                rights.apply(state.getRestrictedOwner())
-                        .requireObject("GetObject", state.getRequest().getBucket(), key);
+                rights.requireObject(
+                        state.getRestrictedOwner(), state.getRequest().getBucket(), key);
             }
             return Optional.empty();
         } catch (RequestFailedException e) {

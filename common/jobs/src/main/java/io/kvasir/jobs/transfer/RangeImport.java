@@ -8,7 +8,6 @@ import io.kvasir.archive.text.SourceRecord;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.backup.PacedFill;
-import io.kvasir.jobs.bulk.BulkRights;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.Item;
@@ -18,7 +17,6 @@ import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.ItemCodec;
-import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.ImportState;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.routing.ManagedTables;
@@ -27,7 +25,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /// One attempt at importing a range of objects, with a checkpoint after each batch. As in DynamoDB,
 /// invalid records are skipped.
@@ -42,7 +39,7 @@ final class RangeImport {
     private final Lease lease;
     private final ManagedTables tables;
     private final PacedFill fill;
-    private final Function<BulkOwner, BulkRights> rights;
+    private final ImportRights rights;
     private final ImportState.Builder state;
     private final ObjectStore store;
     private final List<ItemRecord> batch = new ArrayList<>();
@@ -53,7 +50,7 @@ final class RangeImport {
             Archives archives,
             ManagedTables tables,
             BulkStorage bulk,
-            Function<BulkOwner, BulkRights> rights) {
+            ImportRights rights) {
         this.rights = rights;
         this.lease = lease;
         this.tables = tables;

@@ -10,7 +10,6 @@ import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.RestorePoints;
-import io.kvasir.jobs.bulk.BulkRights;
 import io.kvasir.model.Versions;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
@@ -34,7 +33,6 @@ import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 
 /// The facade of exports and imports. Methods block, and throw `RequestFailedException` or
@@ -79,8 +77,7 @@ public final class Transfers {
         this.tables = new ManagedTables(core);
     }
 
-    /// @param rights returns the current rights of an import's caller
-    public void register(JobRunner runner, Function<BulkOwner, BulkRights> rights) {
+    public void register(JobRunner runner, ImportRights rights) {
         if (!archives.isEmpty()) {
             ExportRun exports = new ExportRun(jobs, archives);
             runner.register(EXPORT, CONCURRENCY_MAX, exports);
