@@ -239,7 +239,7 @@ final class CacheRun extends ClusterScenario {
             case WriteOutcome.Failed failed
                     when failed.code().effect() == ErrorCode.Effect.UNKNOWN ->
                     new Result.Unknown(failed.message());
-            case WriteOutcome.Failed _, WriteOutcome.Conflicted _ ->
+            case WriteOutcome.Failed _, WriteOutcome.Conflicted _, WriteOutcome.TooLarge _ ->
                     new Result.Rejected("rejected");
         };
     }

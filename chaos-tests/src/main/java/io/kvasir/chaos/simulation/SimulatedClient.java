@@ -246,6 +246,8 @@ final class SimulatedClient {
                         new Result.Unknown(failed.message());
                 case WriteOutcome.Failed failed ->
                         new Result.Rejected(failed.code() + ": " + failed.message());
+                case WriteOutcome.TooLarge _ ->
+                        throw new IllegalStateException("the write has no limit");
                 case WriteOutcome.Conflicted conflicted ->
                         throw new IllegalStateException("no transaction runs: " + conflicted);
             };

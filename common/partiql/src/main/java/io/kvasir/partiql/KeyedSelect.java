@@ -5,8 +5,8 @@ import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.partiql.KeyedCondition;
 import io.kvasir.model.expression.partiql.Statement;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.ReadOptions;
@@ -56,10 +56,15 @@ public final class KeyedSelect {
         return request;
     }
 
-    /// Applies the statement's conditions and projection to the item that was found.
-    public Optional<Item> result(Optional<EncodedItem> found) {
-        return found.map(EncodedItem::item)
+    /// Applies the statement's conditions and projection to the item that was found. Nothing stays
+    /// decoded, because a batch keeps all its results, and a decoded item can take many times the
+    /// memory of its bytes.
+    public Optional<EncodedItem> result(Optional<EncodedItem> found) {
+        if (rest.isEmpty() && select.columns().isEmpty()) {
+            return found;
+        }
+        return found.map(item -> ItemCodec.fromBytes(item.bytes()))
                 .filter(item -> rest.isEmpty() || rest.get().test(item))
-                .map(select::project);
+                .map(item -> EncodedItem.of(ItemCodec.toBytes(select.project(item))));
     }
 }

@@ -8,7 +8,6 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.expression.partiql.KeyedCondition;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.Errors;
@@ -106,7 +105,7 @@ public final class StatementService implements Statements {
         }
         ExecuteStatementResponse.Builder reply =
                 ExecuteStatementResponse.newBuilder().setInfo(DataReplies.info(written.info()));
-        attributes(written).ifPresent(item -> reply.addItems(ItemCodec.toWire(item)));
+        attributes(written).ifPresent(item -> reply.addItems(ItemCodec.toWire(item.item())));
         return reply.build();
     }
 
@@ -173,9 +172,9 @@ public final class StatementService implements Statements {
     }
 
     private record Result(StatementResult wire, ReplyInfo info, String outcome) {
-        static Result of(Optional<Item> item, ReplyInfo info) {
+        static Result of(Optional<EncodedItem> item, ReplyInfo info) {
             StatementResult.Builder wire = StatementResult.newBuilder();
-            item.ifPresent(found -> wire.setItem(ItemCodec.toWire(found)));
+            item.ifPresent(found -> wire.setItem(DataReplies.plainItem(found)));
             return new Result(wire.build(), info, Guard.DONE);
         }
 
@@ -262,7 +261,7 @@ public final class StatementService implements Statements {
             FoundItem.Builder item = FoundItem.newBuilder();
             selects.get(i)
                     .result(found.items().get(i).item())
-                    .ifPresent(each -> item.setItem(ItemCodec.toWire(each)));
+                    .ifPresent(each -> item.setItem(DataReplies.plainItem(each)));
             reply.addItems(item);
         }
         return reply.build();
@@ -357,8 +356,8 @@ public final class StatementService implements Statements {
         };
     }
 
-    private static Optional<Item> attributes(WriteReply written) {
-        return written.attributes().map(EncodedItem::item).filter(item -> !item.isEmpty());
+    private static Optional<EncodedItem> attributes(WriteReply written) {
+        return written.attributes().filter(item -> !item.bytes().isEmpty());
     }
 
     /// Rewords a failed INSERT's condition failure as a duplicate key error.

@@ -74,7 +74,7 @@ class LockedSelectTest {
         request.addStatementsBuilder().setText("SELECT * FROM things WHERE pk = 'a' AND sk = 2");
         request.getOptionsBuilder().setConsistency(Consistency.STRONG);
         var reply = DataPlane.await(statements().executeBatch(request.build(), caller));
-        assertThat(reply.getResults(0).getItem()).isEqualTo(ItemCodec.toWire(committed(1)));
+        assertThat(ItemCodec.fromWire(reply.getResults(0).getItem())).isEqualTo(committed(1));
         assertThat(reply.getResults(1).hasError()).isTrue();
     }
 

@@ -20,6 +20,7 @@ import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.KeyWrite;
 import io.kvasir.routing.execute.KeyWriteOutcome;
 import io.kvasir.routing.execute.ReadOutcome;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.routing.prepare.Preparation;
 import io.kvasir.routing.request.BatchGet;
 import io.kvasir.routing.request.BatchGet.KeysOfTable;
@@ -47,6 +48,8 @@ final class Batches {
     /// The encoding overhead of an item in a response.
     private static final int ENCODING_BYTES = 8;
 
+    private static final int SMALL_ITEM_BYTES = 1024;
+
     private static final String DUPLICATES = "Provided list of item keys contains duplicates";
 
     private final TableCatalog catalog;
@@ -59,7 +62,7 @@ final class Batches {
         this.execution = execution;
     }
 
-    CompletableFuture<BatchGetReply> get(BatchGet request, Deadline deadline) {
+    CompletableFuture<BatchGetReply> get(BatchGet request, Caller caller) {
         int keys = request.parts().stream().mapToInt(table -> table.keys().size()).sum();
         if (keys < 1 || keys > Limits.BATCH_GET_KEYS_MAX) {
             throw new InvalidArgumentException(
@@ -69,7 +72,7 @@ final class Batches {
                             + Limits.BATCH_GET_KEYS_MAX);
         }
         List<TableName> names = request.parts().stream().map(KeysOfTable::table).toList();
-        return tables(names, deadline).thenCompose(tables -> get(request, tables, deadline));
+        return tables(names, caller.deadline()).thenCompose(tables -> get(request, tables, caller));
     }
 
     CompletableFuture<BatchWriteReply> write(BatchWrite request, Deadline deadline) {
@@ -86,30 +89,82 @@ final class Batches {
     }
 
     private CompletableFuture<BatchGetReply> get(
-            BatchGet request, SequencedMap<TableName, Table> tables, Deadline deadline) {
+            BatchGet request, SequencedMap<TableName, Table> tables, Caller caller) {
         Set<Bytes> seen = new HashSet<>();
         List<CompletableFuture<List<ReadOutcome>>> parts = new ArrayList<>();
         List<List<KeyRead>> prepared = new ArrayList<>();
         for (KeysOfTable keys : request.parts()) {
             Table table = Objects.requireNonNull(tables.get(keys.table()));
             var projection = preparation.projection(table, keys.projection(), keys.substitutions());
-            prepared.add(reads(table, keys, projection, seen));
+            prepared.add(reads(table, keys, projection, seen, caller.allowance()));
         }
-        prepared.forEach(reads -> parts.add(execution.read(reads, deadline)));
+        Space space = new Space(request);
+        int itemBytesMax = itemBytesMax(request, seen.size(), caller.allowance().partBytes());
+        prepared.forEach(reads ->
+                parts.add(
+                        execution.read(
+                                reads,
+                                itemBytesMax,
+                                item ->
+                                        space.add(
+                                                item.getSizeBytes(),
+                                                item.getItem().size() + item.getOmittedBytes()),
+                                caller.deadline())));
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(all ->
                         gathered(request, parts.stream().map(CompletableFuture::join).toList()));
     }
 
+    /// The limit of the first read of each key, with which all items fit into the response. If the
+    /// items are probably larger, that read learns only their sizes.
+    ///
+    /// @param expectedBytes 0 if unknown
+    private static int itemBytesMax(BatchGet request, int keys, int expectedBytes) {
+        int share = Math.clamp(request.encodedBytesMax(), keys, Limits.BATCH_BYTES_MAX) / keys;
+        if (expectedBytes == 0) {
+            // Without a limit, these reads can share a call with single gets.
+            return share >= Limits.ITEM_BYTES_MAX ? 0 : Integer.highestOneBit(share);
+        }
+        return expectedBytes <= share ? expectedBytes : Math.min(share, SMALL_ITEM_BYTES);
+    }
+
+    /// The space in the response to a batch get.
+    private static final class Space {
+        private final long encodedBytesMax;
+        private long bytes;
+        private long encodedBytes;
+
+        Space(BatchGet request) {
+            this.encodedBytesMax = request.encodedBytesMax();
+        }
+
+        /// Counts an item if it fits, as the first always does.
+        synchronized boolean add(int sizeBytes, long itemBytes) {
+            long encoded = itemBytes + ENCODING_BYTES;
+            if (bytes > 0
+                    && (bytes + sizeBytes > Limits.BATCH_BYTES_MAX
+                            || encodedBytes + encoded > encodedBytesMax)) {
+                return false;
+            }
+            bytes += sizeBytes;
+            encodedBytes += encoded;
+            return true;
+        }
+    }
+
     private List<KeyRead> reads(
-            Table table, KeysOfTable keys, Optional<Projection> projection, Set<Bytes> seen) {
+            Table table,
+            KeysOfTable keys,
+            Optional<Projection> projection,
+            Set<Bytes> seen,
+            Allowance allowance) {
         List<KeyRead> reads = new ArrayList<>(keys.keys().size());
         for (Item key : keys.keys()) {
             KeyRead read = preparation.get(table, key, keys.options(), projection);
             if (!seen.add(read.key())) {
                 throw new InvalidArgumentException(DUPLICATES);
             }
-            reads.add(read);
+            reads.add(read.with(allowance));
         }
         return reads;
     }
@@ -120,8 +175,7 @@ final class Batches {
         SessionToken session = SessionToken.NONE;
         long staleness = 0;
         double units = 0;
-        long bytes = 0;
-        long encodedBytes = 0;
+        Space space = new Space(request);
         for (int t = 0; t < outcomes.size(); t++) {
             KeysOfTable keys = request.parts().get(t);
             List<EncodedItem> items = new ArrayList<>();
@@ -131,17 +185,11 @@ final class Batches {
                 switch (outcomes.get(t).get(i)) {
                     case ReadOutcome.Done done -> {
                         int size = done.item().getSizeBytes();
-                        long encoded =
-                                StoredForm.plainBytes(done.item().getItem()) + ENCODING_BYTES;
-                        boolean fits =
-                                bytes + size <= Limits.BATCH_BYTES_MAX
-                                        && encodedBytes + encoded <= request.encodedBytesMax();
-                        if (!fits && bytes > 0) {
+                        if (!space.add(size, StoredForm.plainBytes(done.item().getItem()))) {
                             rest.add(keys.keys().get(i));
                             continue;
                         }
-                        bytes += size;
-                        encodedBytes += encoded;
+
                         if (done.item().getFound()) {
                             items.add(EncodedItem.of(done.item().getItem()));
                         }

@@ -1,6 +1,7 @@
 package io.kvasir.routing;
 
 import io.grpc.Deadline;
+import io.kvasir.routing.limit.Allowance;
 import java.util.function.BooleanSupplier;
 
 /// The identity, operation and deadline of a request, as the API layer passes them down.
@@ -11,20 +12,22 @@ import java.util.function.BooleanSupplier;
 ///   started can be dropped
 /// @param tableId the only table that single-table requests may reach; empty for whichever has the
 ///   name
+/// @param allowance the memory for the response
 public record Caller(
         String principal,
         String operation,
         Deadline deadline,
         Guard guard,
         BooleanSupplier isGone,
-        String tableId) {
+        String tableId,
+        Allowance allowance) {
     public Caller(
             String principal,
             String operation,
             Deadline deadline,
             Guard guard,
             BooleanSupplier isGone) {
-        this(principal, operation, deadline, guard, isGone, "");
+        this(principal, operation, deadline, guard, isGone, "", Allowance.UNLIMITED);
     }
 
     public Caller(String principal, String operation, Deadline deadline, Guard guard) {
@@ -36,19 +39,23 @@ public record Caller(
     }
 
     public Caller withDeadline(Deadline other) {
-        return new Caller(principal, operation, other, guard, isGone, tableId);
+        return new Caller(principal, operation, other, guard, isGone, tableId, allowance);
     }
 
     public Caller withGuard(Guard other) {
-        return new Caller(principal, operation, deadline, other, isGone, tableId);
+        return new Caller(principal, operation, deadline, other, isGone, tableId, allowance);
     }
 
     public Caller goneWhen(BooleanSupplier condition) {
-        return new Caller(principal, operation, deadline, guard, condition, tableId);
+        return new Caller(principal, operation, deadline, guard, condition, tableId, allowance);
     }
 
     public Caller boundTo(String id) {
-        return new Caller(principal, operation, deadline, guard, isGone, id);
+        return new Caller(principal, operation, deadline, guard, isGone, id, allowance);
+    }
+
+    public Caller withAllowance(Allowance other) {
+        return new Caller(principal, operation, deadline, guard, isGone, tableId, other);
     }
 
     /// For logs.

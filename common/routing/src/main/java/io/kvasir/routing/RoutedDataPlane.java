@@ -105,58 +105,69 @@ final class RoutedDataPlane implements DataPlane {
     }
 
     private CompletableFuture<?> route(DataRequest<?> request, Caller caller) {
-        Deadline deadline = caller.deadline();
         return switch (request) {
-            case GetItem get -> withTable(get.table(), caller, table -> get(table, get, deadline));
+            case GetItem get -> withTable(get.table(), caller, table -> get(table, get, caller));
             case PutItem put ->
                     withTable(
                             put.table(),
                             caller,
-                            table -> write(preparation.put(table, put), deadline));
+                            table -> write(preparation.put(table, put), caller));
             case UpdateItem update ->
                     withTable(
                             update.table(),
                             caller,
-                            table -> write(preparation.update(table, update), deadline));
+                            table -> write(preparation.update(table, update), caller));
             case DeleteItem delete ->
                     withTable(
                             delete.table(),
                             caller,
-                            table -> write(preparation.delete(table, delete), deadline));
+                            table -> write(preparation.delete(table, delete), caller));
             case Query query ->
-                    withTable(query.table(), caller, table -> query(table, query, deadline));
-            case Scan scan -> withTable(scan.table(), caller, table -> scan(table, scan, deadline));
+                    withTable(query.table(), caller, table -> query(table, query, caller));
+            case Scan scan -> withTable(scan.table(), caller, table -> scan(table, scan, caller));
             case SearchVectors search ->
-                    withTable(search.table(), caller, table -> search(table, search, deadline));
-            case BatchGet batch -> batches.get(batch, deadline);
-            case BatchWrite batch -> batches.write(batch, deadline);
-            case TransactGet transaction -> transactions.get(transaction, deadline);
-            case TransactWrite transaction -> transactions.write(transaction, deadline);
+                    withTable(search.table(), caller, table -> search(table, search, caller));
+            case BatchGet batch -> batches.get(batch, caller);
+            case BatchWrite batch -> batches.write(batch, caller.deadline());
+            case TransactGet transaction -> transactions.get(transaction, caller);
+            case TransactWrite transaction -> transactions.write(transaction, caller);
         };
     }
 
-    private CompletableFuture<GetReply> get(Table table, GetItem request, Deadline deadline) {
+    private CompletableFuture<GetReply> get(Table table, GetItem request, Caller caller) {
         return execution
-                .read(List.of(preparation.get(table, request)), deadline)
+                .read(
+                        List.of(preparation.get(table, request).with(caller.allowance())),
+                        caller.deadline())
                 .thenApply(outcomes -> reply(outcomes.getFirst(), request.options()));
     }
 
-    private CompletableFuture<Page> query(Table table, Query request, Deadline deadline) {
+    private CompletableFuture<Page> query(Table table, Query request, Caller caller) {
         ItemOrder order = order(table, request.index());
         boolean skipBarrier = request.index().filter(ByIndex::skipBarrier).isPresent();
         return page(
-                order, pages.query(order, request), request.page().read(), skipBarrier, deadline);
+                order,
+                pages.query(order, request).map(scan -> scan.with(caller.allowance())),
+                request.page().read(),
+                skipBarrier,
+                caller.deadline());
     }
 
-    private CompletableFuture<Page> scan(Table table, Scan request, Deadline deadline) {
+    private CompletableFuture<Page> scan(Table table, Scan request, Caller caller) {
         ItemOrder order = order(table, request.index());
-        return page(order, pages.scan(order, request), request.page().read(), false, deadline);
+        return page(
+                order,
+                pages.scan(order, request).map(scan -> scan.with(caller.allowance())),
+                request.page().read(),
+                false,
+                caller.deadline());
     }
 
     private CompletableFuture<SearchReply> search(
-            Table table, SearchVectors request, Deadline deadline) {
+            Table table, SearchVectors request, Caller caller) {
         ItemOrder order = ItemOrder.ofVectors(table, request.index());
-        RangeScan scan = pages.search(order, request);
+        RangeScan scan = pages.search(order, request).with(caller.allowance());
+        Deadline deadline = caller.deadline();
         VectorDefinition vector = order.index().flatMap(Index::vector).orElseThrow();
         VectorSearch search =
                 VectorSearch.newBuilder()
@@ -181,9 +192,9 @@ final class RoutedDataPlane implements DataPlane {
         return options.consistency() == Consistency.STRONG ? ReadMode.STRONG : ReadMode.EVENTUAL;
     }
 
-    private CompletableFuture<WriteReply> write(KeyWrite write, Deadline deadline) {
+    private CompletableFuture<WriteReply> write(KeyWrite write, Caller caller) {
         return execution
-                .write(List.of(write), deadline)
+                .write(List.of(write), caller.allowance(), caller.deadline())
                 .thenApply(outcomes -> reply(outcomes.getFirst()));
     }
 

@@ -5,13 +5,18 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
+import io.kvasir.model.error.RequestFailure;
+import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.Fingerprint;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
 import io.kvasir.routing.execute.step.StepPart;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.routing.prepare.Preparation;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
@@ -29,9 +34,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /// The table-level entry point for transactions, which validates them before anything is sent.
 final class TableTransactions {
+    /// If an action's attributes exceed this limit, the next attempt has none.
+    private static final int LIMITED_BYTES_MAX = 32 * 1024;
+
     private final TableCatalog catalog;
     private final Preparation preparation;
     private final Transactions transactions;
@@ -42,7 +52,8 @@ final class TableTransactions {
         this.transactions = transactions;
     }
 
-    CompletableFuture<TransactionOutcome> write(TransactWrite request, Deadline deadline) {
+    CompletableFuture<TransactionOutcome> write(TransactWrite request, Caller caller) {
+        Deadline deadline = caller.deadline();
         requireCount(request.actions().size());
         return tables(
                         request.actions().stream().map(TransactWrite.Action::table).toList(),
@@ -56,18 +67,93 @@ final class TableTransactions {
                     Optional<String> token =
                             Optional.of(request.clientRequestToken())
                                     .filter(text -> !text.isEmpty());
-                    return transactions.write(
-                            new Transaction(parts, token, fingerprint(parts)), deadline);
+                    long fingerprint = fingerprint(parts);
+                    return write(
+                            parts,
+                            limited ->
+                                    transactions.write(
+                                            new Transaction(limited, token, fingerprint), deadline),
+                            caller.allowance(),
+                            caller.allowance().partBytes());
                 });
     }
 
-    CompletableFuture<TransactGetReply> get(TransactGet request, Deadline deadline) {
+    /// Reserves memory for the attributes that the actions can return. If one has more, a node
+    /// cancels the transaction, and it runs again with a higher limit.
+    ///
+    /// @param bytesMax the limit for each action; 0 for none
+    private static CompletableFuture<TransactionOutcome> write(
+            List<StepPart> parts,
+            Function<List<StepPart>, CompletableFuture<TransactionOutcome>> run,
+            Allowance allowance,
+            int bytesMax) {
+        long returning =
+                parts.stream()
+                        .filter(part ->
+                                ResponseSizes.returnsItem(
+                                        part.action().orElseThrow().getOperation()))
+                        .count();
+        if (returning == 0) {
+            return run.apply(parts);
+        }
+        long taken = returning * (bytesMax == 0 ? Limits.ITEM_BYTES_MAX : bytesMax);
+        Optional<RequestFailure> noMemory = allowance.take(taken);
+        if (noMemory.isPresent()) {
+            return CompletableFuture.completedFuture(new TransactionOutcome.Failed(noMemory.get()));
+        }
+        return run.apply(parts.stream().map(part -> limited(part, bytesMax)).toList())
+                .thenCompose(outcome -> {
+                    allowance.settle(taken, 0);
+                    if (bytesMax > 0 && isTooLarge(outcome)) {
+                        return write(
+                                parts,
+                                run,
+                                allowance,
+                                bytesMax < LIMITED_BYTES_MAX ? bytesMax * 8 : 0);
+                    }
+                    returnedBytes(outcome).forEach(bytes -> allowance.settle(0, bytes));
+                    return CompletableFuture.completedFuture(outcome);
+                });
+    }
+
+    private static StepPart limited(StepPart part, int bytesMax) {
+        return new StepPart(
+                part.key(),
+                part.action()
+                        .map(action -> action.toBuilder().setReturnedBytesMax(bytesMax).build()),
+                part.bytes());
+    }
+
+    private static boolean isTooLarge(TransactionOutcome outcome) {
+        return outcome instanceof TransactionOutcome.Canceled canceled
+                && canceled.reasons().stream()
+                        .anyMatch(reason -> reason.code().equals(Optional.of(ErrorCode.REJECTED)));
+    }
+
+    private static LongStream returnedBytes(TransactionOutcome outcome) {
+        return switch (outcome) {
+            case TransactionOutcome.Committed committed ->
+                    committed.actions().stream()
+                            .flatMap(action -> action.returned().stream())
+                            .mapToLong(item -> item.bytes().size());
+            case TransactionOutcome.Canceled canceled ->
+                    canceled.reasons().stream()
+                            .flatMap(reason -> reason.item().stream())
+                            .mapToLong(ItemSize::of);
+            case TransactionOutcome.Failed failed -> LongStream.empty();
+        };
+    }
+
+    CompletableFuture<TransactGetReply> get(TransactGet request, Caller caller) {
+        Deadline deadline = caller.deadline();
         requireCount(request.items().size());
         return tables(request.items().stream().map(GetItem::table).toList(), deadline)
                 .thenCompose(tables -> {
                     List<KeyRead> reads = new ArrayList<>();
                     for (int i = 0; i < tables.size(); i++) {
-                        reads.add(read(tables.get(i), request.items().get(i)));
+                        reads.add(
+                                read(tables.get(i), request.items().get(i))
+                                        .with(caller.allowance()));
                     }
                     requireDistinct(reads.stream().map(KeyRead::key).toList());
                     return transactions.read(reads, deadline);

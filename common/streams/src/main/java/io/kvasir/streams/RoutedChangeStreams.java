@@ -12,6 +12,7 @@ import io.kvasir.proto.internal.v1.ListShardsRequest;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.execute.stream.StreamCalls;
+import io.kvasir.routing.limit.Allowance;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
@@ -83,16 +84,19 @@ final class RoutedChangeStreams implements ChangeStreams {
                                     + request.bytesMax()
                                     + " bytes; both limits must be at least 1"));
         }
-        return tails.read(request, caller.deadline());
+        return tails.read(
+                request,
+                caller.deadline(),
+                (own, deadline) -> page(own, new ChangeMerge(own), caller.allowance(), deadline));
     }
 
-    /// Reads a page from the nodes.
+    /// Reads a page that all readers of a tail share.
     private CompletableFuture<ChangePage> page(ReadChanges request, Deadline deadline) {
-        return page(request, new ChangeMerge(request), deadline);
+        return page(request, new ChangeMerge(request), Allowance.UNLIMITED, deadline);
     }
 
     private CompletableFuture<ChangePage> page(
-            ReadChanges request, ChangeMerge page, Deadline deadline) {
+            ReadChanges request, ChangeMerge page, Allowance allowance, Deadline deadline) {
         if (page.finished().isPresent()) {
             return CompletableFuture.completedFuture(page.finished().get());
         }
@@ -106,10 +110,10 @@ final class RoutedChangeStreams implements ChangeStreams {
             // An open shard lies in one partition, and a closed shard needs no wait.
             next.setWaitMs(waitMillis(request, deadline));
         }
-        return calls.changes(request.shard().range(), next.build(), deadline)
+        return calls.changes(request.shard().range(), next.build(), allowance, deadline)
                 .thenCompose(responses -> {
                     page.take(responses);
-                    return page(request, page, deadline);
+                    return page(request, page, allowance, deadline);
                 });
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A registry of shard tails. Readers at the end of a shard share one poll, and its results are
@@ -33,6 +34,14 @@ public final class Tails {
 
     /// Reads a page from the cache, else from the nodes, else waits for the next changes.
     public CompletableFuture<ChangePage> read(ReadChanges request, Deadline deadline) {
+        return read(request, deadline, nodes);
+    }
+
+    /// @param own reads the pages that no other reader shares
+    CompletableFuture<ChangePage> read(
+            ReadChanges request,
+            Deadline deadline,
+            BiFunction<ReadChanges, Deadline, CompletableFuture<ChangePage>> own) {
         Id id = new Id(request.table().id(), request.stream().number(), request.shard().id());
         @Nullable Tail tail = tails.get(id);
         if (tail != null) {
@@ -46,7 +55,7 @@ public final class Tails {
                         request.maxWait().toNanos(),
                         deadline.timeRemaining(TimeUnit.NANOSECONDS) * 9 / 10);
         if (waitNanos <= 0) {
-            return nodes.apply(request, deadline);
+            return own.apply(request, deadline);
         }
         if (tail != null) {
             @Nullable CompletableFuture<ChangePage> next = tail.await(request, waitNanos);
@@ -54,16 +63,25 @@ public final class Tails {
                 return next;
             }
         }
-        return nodes.apply(request.withoutWait(), deadline)
+        return own.apply(request.withoutWait(), deadline)
                 .thenCompose(page ->
                         page.changes().isEmpty() && page.next().isPresent()
-                                ? await(id, request, page.next().get(), waitNanos, deadline)
+                                ? await(
+                                        id,
+                                        request,
+                                        page.next().get(),
+                                        waitNanos,
+                                        () -> own.apply(request, deadline))
                                 : CompletableFuture.completedFuture(page));
     }
 
     /// @param reached the position of the next change; none lies between the request's and this
     private CompletableFuture<ChangePage> await(
-            Id id, ReadChanges request, Position reached, long waitNanos, Deadline deadline) {
+            Id id,
+            ReadChanges request,
+            Position reached,
+            long waitNanos,
+            Supplier<CompletableFuture<ChangePage>> atNodes) {
         Tail tail =
                 tails.computeIfAbsent(
                         id,
@@ -80,7 +98,7 @@ public final class Tails {
         // The tail has already evicted the changes after this position, so the empty page came from
         // a lagging replica. Wait at the nodes instead: that replica will receive those changes
         // too.
-        return next != null ? next : nodes.apply(request, deadline);
+        return next != null ? next : atNodes.get();
     }
 
     private int bytesMax() {

@@ -14,6 +14,7 @@ import io.kvasir.node.partition.command.FeedStep;
 import io.kvasir.node.partition.index.IndexEntry;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.ReadCallers;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.PartialThrottle;
 import io.kvasir.proto.internal.v1.ReadAdmission;
 import io.kvasir.proto.internal.v1.ReadRequest;
@@ -138,6 +139,7 @@ final class CapacityGate {
         Iterator<StoredItem> read = response.getItemsList().iterator();
         List<StoredItem> items = new ArrayList<>(ReadCallers.positions(request));
         List<PartialThrottle> partial = new ArrayList<>(0);
+        int served = 0;
         int from = 0;
         for (int i = 0; i < ReadCallers.positions(request); i++) {
             List<Ticket> callers = tickets.subList(from, from + ReadCallers.at(request, i));
@@ -157,7 +159,8 @@ final class CapacityGate {
                 items.add(read.next());
                 units = CapacityUnits.ofRead(items.getLast().getSizeBytes(), mode);
             }
-            Optional<StorageError> error = end(callers, units);
+            Optional<StorageError> error =
+                    end(callers, Metering.isOmitted(request, response, served++) ? 0 : units);
             if (error.isPresent()) {
                 var throttle = PartialThrottle.newBuilder().setPosition(i).setAdmitted(admitted);
                 partial.add(throttle.setError(error.get()).build());
@@ -172,13 +175,15 @@ final class CapacityGate {
 
     /// Ends the tickets of the callers that share one read.
     ///
-    /// @param units the cost for each admitted caller
+    /// @param units the cost for each admitted caller; 0 refunds them
     /// @return the error for the throttled callers; empty if there are none
     private static Optional<StorageError> end(List<Ticket> callers, double units) {
         Throttling throttling = null;
         for (Ticket ticket : callers) {
             if (ticket.isThrottled()) {
                 throttling = ticket.countThrottled();
+            } else if (units == 0) {
+                ticket.refund(false);
             } else {
                 ticket.settle(units, List.of());
             }
@@ -207,9 +212,20 @@ final class CapacityGate {
         WriteRequest sent =
                 admitted.equals(request.getOperationsList())
                         ? request
-                        : request.toBuilder().clearOperations().addAllOperations(admitted).build();
+                        : withOperations(request, admitted, tickets);
         return refundingOnFailure(tickets, () -> run.apply(sent))
                 .thenApply(response -> settle(response, tickets));
+    }
+
+    private static WriteRequest withOperations(
+            WriteRequest request, List<WriteOperation> admitted, List<Ticket> tickets) {
+        WriteRequest.Builder sent = request.toBuilder().clearOperations().clearReturnedBytesMax();
+        for (int i = 0; i < tickets.size(); i++) {
+            if (!tickets.get(i).isThrottled()) {
+                sent.addReturnedBytesMax(ResponseSizes.returnedBytesMax(request, i));
+            }
+        }
+        return sent.addAllOperations(admitted).build();
     }
 
     private static WriteResponse settle(WriteResponse response, List<Ticket> tickets) {

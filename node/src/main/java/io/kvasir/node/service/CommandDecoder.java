@@ -26,6 +26,10 @@ public final class CommandDecoder {
 
     /// @throws InvalidArgumentException if an expression or a field is malformed
     public WriteCommand of(WriteOperation wire) {
+        return of(wire, 0);
+    }
+
+    WriteCommand of(WriteOperation wire, int returnedBytesMax) {
         Change change =
                 switch (wire.getWriteCase()) {
                     case PUT -> put(wire.getPut());
@@ -48,7 +52,8 @@ public final class CommandDecoder {
                 returned(wire),
                 wire.getReturnItemOnConditionFailure(),
                 wire.getBlind(),
-                wire.getWithExpired());
+                wire.getWithExpired(),
+                returnedBytesMax);
     }
 
     /// An update without an expression only ensures that the item exists.

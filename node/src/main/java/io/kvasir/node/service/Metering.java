@@ -14,6 +14,7 @@ import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.ReadCallers;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
+import io.kvasir.proto.internal.v1.ReadResponseOrBuilder;
 import io.kvasir.proto.v1.Consistency;
 import java.util.List;
 
@@ -32,6 +33,9 @@ final class Metering {
                         ? ReadMode.STRONG
                         : ReadMode.EVENTUAL;
         for (int i = 0; i < ranges.size(); i++) {
+            if (isOmitted(request, response, i)) {
+                continue;
+            }
             double units =
                     request.hasRange()
                             ? CapacityUnits.ofPage(response.getScannedBytes(), mode)
@@ -40,6 +44,14 @@ final class Metering {
                 load.read(ranges.get(i).start(), units);
             }
         }
+    }
+
+    /// Whether the result at a position was too large for the caller, which will read it again.
+    static boolean isOmitted(ReadRequest request, ReadResponseOrBuilder response, int position) {
+        return (request.hasRange()
+                        ? response.getOmittedBytes()
+                        : response.getItems(position).getOmittedBytes())
+                > 0;
     }
 
     static void wrote(Replica replica, List<WriteCommand> commands, WriteOutcomes reply) {

@@ -22,11 +22,13 @@ import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.PathSelection;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +75,10 @@ public final class Reader {
         return read.getKeysCount() <= BRIEF_ITEMS_MAX;
     }
 
+    /// @param memory receives the size of each item that the response keeps
     /// @return empty if the tier is insufficient
     Optional<ReadResponse.Builder> keys(
-            StoreReader store, KeysRead read, Tier tier, Hidden hidden) {
+            StoreReader store, KeysRead read, Tier tier, Hidden hidden, IntConsumer memory) {
         // Single gets: a RocksDB multi-get saves less than a microsecond per key.
         Projection projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
@@ -99,11 +102,31 @@ public final class Reader {
                     response.addItems(
                             hidden.is(key, item)
                                     ? hidden(item)
-                                    : wire(item, projected.apply(item)));
+                                    : limited(
+                                            wire(item, projected.apply(item)),
+                                            read.getItemBytesMax()));
+                    memory.accept(response.getItems(response.getItemsCount() - 1).getItem().size());
                 }
             }
         }
         return Optional.of(response);
+    }
+
+    /// Omits an item for which the caller has no memory.
+    private static io.kvasir.proto.internal.v1.StoredItem limited(
+            io.kvasir.proto.internal.v1.StoredItem item, int bytesMax) {
+        int bytes = item.getItem().size();
+        return ResponseSizes.exceeds(bytes, bytesMax)
+                ? item.toBuilder().clearItem().setOmittedBytes(bytes).build()
+                : item;
+    }
+
+    /// Omits the items of a page for which the caller has no memory.
+    static ReadResponse.Builder limited(ReadResponse.Builder page, RangeRead read) {
+        int bytes = ResponseSizes.of(page);
+        return ResponseSizes.exceeds(bytes, read.getResponseBytesMax())
+                ? page.clear().setOmittedBytes(bytes)
+                : page;
     }
 
     /// An expired item keeps its version. Otherwise a read transaction could not notice that the

@@ -31,8 +31,16 @@ final class Reads {
     private final CapacityGate capacity;
     private final DiskReads disk;
     private final ReadAhead ahead;
+    private final ResponseMemory memory;
 
-    Reads(Replicas replicas, Access access, Reader reader, CapacityGate capacity, DiskReads disk) {
+    Reads(
+            Replicas replicas,
+            Access access,
+            Reader reader,
+            CapacityGate capacity,
+            DiskReads disk,
+            ResponseMemory memory) {
+        this.memory = memory;
         this.replicas = replicas;
         this.access = access;
         this.reader = reader;
@@ -88,7 +96,12 @@ final class Reads {
                         RequestKeyspaces.of(request),
                         items,
                         caller,
-                        tier -> read(request, ranges, replica, tier))
+                        tier ->
+                                read(request, ranges, replica, tier)
+                                        .map(read ->
+                                                request.hasRange()
+                                                        ? Reader.limited(read, request.getRange())
+                                                        : read))
                 .thenApply(response -> {
                     access.requireUnchanged(replica, request.getPartition(), ranges);
                     DeletedTables.report(replica.state(), request, ranges, response);
@@ -155,7 +168,9 @@ final class Reads {
             ReadRequest request, List<KeyRange> ranges, Replica replica, Tier tier) {
         Reader.Hidden hidden = hidden(request, replica);
         return switch (request.getReadCase()) {
-            case KEYS -> reader.keys(replica.store(), request.getKeys(), tier, hidden);
+            case KEYS ->
+                    memory.whileBuilding(added ->
+                            reader.keys(replica.store(), request.getKeys(), tier, hidden, added));
             case RANGE -> {
                 RangeRead read = request.getRange();
                 KeyRange owned = ownedRange(request, ranges.getFirst(), replica);

@@ -6,6 +6,8 @@ import io.kvasir.model.error.Throttling;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /// A memory budget for large responses until they are sent. gRPC copies each response into direct
 /// memory immediately.
@@ -38,6 +40,32 @@ final class ResponseMemory {
 
     void giveBack(long bytes) {
         memory.giveBack(bytes);
+    }
+
+    /// Builds a response that has no size limit of its own. `build` reports each item to its
+    /// argument, which throws `RejectedException` as soon as the budget is exhausted.
+    <T> T whileBuilding(Function<IntConsumer, T> build) {
+        Growth growth = new Growth();
+        try {
+            return build.apply(growth);
+        } finally {
+            giveBack(growth.takenBytes);
+        }
+    }
+
+    private final class Growth implements IntConsumer {
+        private long takenBytes;
+        private long furtherBytes;
+
+        @Override
+        public void accept(int bytes) {
+            furtherBytes += bytes;
+            if (MemoryLimit.isLarge(furtherBytes)) {
+                take(furtherBytes);
+                takenBytes += furtherBytes;
+                furtherBytes = 0;
+            }
+        }
     }
 
     /// Creates a call's reservation. Must run as the call arrives, because gRPC accepts close

@@ -92,7 +92,8 @@ public final class Steps {
         return wire.stream()
                 .map(action ->
                         new TransactionStep.Action(
-                                commands.of(action.getOperation()), action.getCheckOnly()))
+                                commands.of(action.getOperation(), action.getReturnedBytesMax()),
+                                action.getCheckOnly()))
                 .toList();
     }
 
@@ -168,6 +169,7 @@ public final class Steps {
                                     : StorageErrors.of(failed));
             case WriteOutcome.Done _,
                     WriteOutcome.Conflicted _,
+                    WriteOutcome.TooLarge _,
                     FeedStep.Applied _,
                     LoadCommand.Loaded _ ->
                     throw new IllegalStateException(
@@ -197,6 +199,7 @@ public final class Steps {
             }
             case ActionResult.Conflict(TransactionId holder, long ageMs) ->
                     wire.setError(conflict(holder, ageMs));
+            case ActionResult.TooLarge(int bytes) -> wire.setError(StorageErrors.tooLarge(bytes));
             case ActionResult.Invalid(String message) ->
                     wire.setError(StorageErrors.of(ErrorCode.INVALID_ARGUMENT, message));
         }

@@ -60,6 +60,12 @@ final class StorageErrors {
         return error.getCode() == 0 ? null : ErrorCode.of(error.getCode()).name();
     }
 
+    static StorageError tooLarge(int returnedBytes) {
+        return of(
+                ErrorCode.REJECTED,
+                "the router has reserved no memory for " + returnedBytes + " returned bytes");
+    }
+
     static StorageError notLeader(Replica replica) {
         StorageError.Builder error =
                 StorageError.newBuilder()

@@ -132,7 +132,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         CapacityGate capacity = new CapacityGate(meters);
         this.pacer = replicas.pacer();
         this.meters = meters;
-        this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk);
+        ResponseMemory unsent = new ResponseMemory(responseMemory);
+        this.reads = new Reads(replicas, access, new Reader(expressions), capacity, disk, unsent);
         this.writes = new Writes(access, commands, capacity, replicas::level);
         this.large = new LargeWrites(decoders, new MemoryLimit(LargeWrites.QUEUED_BYTES_MAX));
         this.transactions = new StepRequests(replicas, access, new Steps(commands), capacity);
@@ -143,7 +144,7 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         this.streams = new StreamReads(access, disk);
         this.bulk = new BulkRequests(access, disk, pacer);
         this.changedKeys = new ChangedKeys(access, nanos);
-        ResponseMemory unsent = new ResponseMemory(responseMemory);
+
         this.responder = new Responder(metrics, unsent, nanos, here);
         this.pipelines = new Pipelines(this::serve, unsent);
         this.slow = slow;

@@ -12,6 +12,7 @@ import io.kvasir.node.partition.stream.ShardSpan;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
 import io.kvasir.proto.internal.v1.ListShardsResponse;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
@@ -81,7 +82,16 @@ final class StreamReads {
                                 ? CompletableFuture.completedFuture(replica)
                                 : PendingWrites.await(replica, ranges, caller)
                                         .thenApply(_ -> replica))
-                .thenCompose(replica -> changes(request, ranges, replica, until, caller));
+                .thenCompose(replica -> changes(request, ranges, replica, until, caller))
+                .thenApply(page -> limited(page, request.getResponseBytesMax()));
+    }
+
+    /// Omits a page for which the caller has no memory.
+    private static ReadChangesResponse limited(ReadChangesResponse page, int bytesMax) {
+        int bytes = ResponseSizes.of(page);
+        return ResponseSizes.exceeds(bytes, bytesMax)
+                ? ReadChangesResponse.newBuilder().setOmittedBytes(bytes).build()
+                : page;
     }
 
     /// Long-polls until there are changes, the shard is closed, or the time is up.

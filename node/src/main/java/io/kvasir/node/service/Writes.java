@@ -13,6 +13,7 @@ import io.kvasir.node.proposer.WriteOutcomes;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
@@ -69,7 +70,10 @@ final class Writes {
             try {
                 deadlines[evaluated.size()] =
                         caller.deadlineNanos(operation.getDeadlineEarlierMicros());
-                evaluated.add(commands.of(operation));
+                evaluated.add(
+                        commands.of(
+                                operation,
+                                ResponseSizes.returnedBytesMax(request, rejected.size())));
                 rejected.add(Optional.empty());
             } catch (InvalidArgumentException e) {
                 rejected.add(
@@ -156,6 +160,8 @@ final class Writes {
                 result.setOldSizeBytes(failed.oldSizeBytes());
                 failed.attributes().ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
             }
+            case WriteOutcome.TooLarge(int bytes) ->
+                    result.setError(StorageErrors.tooLarge(bytes)).setOmittedBytes(bytes);
             case WriteOutcome.Conflicted(TransactionId holder, long ageMs) ->
                     result.setError(Steps.conflict(holder, ageMs));
         }

@@ -100,12 +100,14 @@ class ReaderTest {
                 new Store(ItemCodec.toBytes(Item.of("v", AttributeValue.of("x".repeat(140_000)))));
         assertThat(projected(store, Tier.CACHE)).allMatch(Optional::isEmpty);
         assertThat(projected(store, Tier.DISK)).allMatch(Optional::isPresent);
-        assertThat(reader.keys(store, keys(1), Tier.CACHE, Reader.Hidden.NONE)).isPresent();
+        assertThat(reader.keys(store, keys(1), Tier.CACHE, Reader.Hidden.NONE, _ -> {}))
+                .isPresent();
     }
 
     @Test
     void hiddenItemShowsOnlyItsVersion() {
-        var response = reader.keys(new Store(), keys(1), Tier.DISK, (_, _) -> true).orElseThrow();
+        var response =
+                reader.keys(new Store(), keys(1), Tier.DISK, (_, _) -> true, _ -> {}).orElseThrow();
 
         assertThat(response.getItems(0))
                 .isEqualTo(
@@ -136,7 +138,7 @@ class ReaderTest {
                         .setFilter(Expression.newBuilder().setText("tested = v"))
                         .build();
         return List.of(
-                reader.keys(store, key, tier, Reader.Hidden.NONE),
+                reader.keys(store, key, tier, Reader.Hidden.NONE, _ -> {}),
                 reader.range(store, page, KeyRange.ALL, tier, Reader.Hidden.NONE));
     }
 }

@@ -98,4 +98,21 @@ class ResponseMemoryTest {
         unsent.reservation(new Caller()).take(LARGE);
         assertFull();
     }
+
+    @Test
+    void stopsBuildingAResponseThatExceedsTheBudgetAndReleasesItsItems() {
+        int[] items = new int[1];
+
+        assertThatThrownBy(() ->
+                        unsent.whileBuilding(added -> {
+                            for (; items[0] < 100; items[0]++) {
+                                added.accept(LARGE);
+                            }
+                            return items;
+                        }))
+                .isInstanceOf(RejectedException.class);
+
+        assertThat(items[0]).isOne();
+        unsent.take(LARGE);
+    }
 }

@@ -19,6 +19,7 @@ import io.kvasir.router.dynamodb.DynamoDbEndpoint;
 import io.kvasir.router.http.HttpServer;
 import io.kvasir.router.limit.FairWindows;
 import io.kvasir.router.limit.RequestLimit;
+import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.RoutingConfig;
@@ -121,7 +122,8 @@ public final class Router implements AutoCloseable {
                 new RoutedNetwork(network, host.inProcess(), tls.credentials(), tracing);
         RoutingCore core = parts.add(RoutingCore.start(routing(config), metrics, routed));
         MemoryLimit bodies = MemoryLimit.ofHeap(DynamoDbEndpoint.BODY_BYTES_MAX);
-        RequestLimit limit = limit(config, bodies, network, metrics, slow);
+        UnsentResponses unsent = unsentResponses(metrics);
+        RequestLimit limit = limit(config, bodies, unsent, network, metrics, slow);
         RouterCache cache = parts.add(new RouterCache(core, limit, config.cacheBytes(), registry));
         measure(metrics, limit, core);
         JobServices jobs = new JobServices(config, core, cache, registry, parts);
@@ -140,11 +142,11 @@ public final class Router implements AutoCloseable {
                         tls,
                         tracing,
                         core,
-                        ChangeStreams.of(core),
+                        limit.guard(ChangeStreams.of(core)),
                         cache,
                         limit,
                         bodies,
-                        unsentResponses(metrics),
+                        unsent,
                         metrics,
                         threads,
                         jobs,
@@ -222,6 +224,7 @@ public final class Router implements AutoCloseable {
     private static RequestLimit limit(
             RouterConfig config,
             MemoryLimit bodies,
+            UnsentResponses unsent,
             NetworkThreads network,
             RouterMetrics metrics,
             SlowRequests slow) {
@@ -237,7 +240,10 @@ public final class Router implements AutoCloseable {
                 windows::windowBytes);
         metrics.gauge(
                 "kvasir.requests.waiting", "Requests that wait for their window", windows::waiting);
-        return new RequestLimit(config.requestsMax(), windows, bodies, network::after, slow);
+        ResponseBudget responses = new ResponseBudget(unsent, network::after);
+        metrics.measure(responses);
+        return new RequestLimit(
+                config.requestsMax(), windows, bodies, responses, network::after, slow);
     }
 
     private Router logAddresses() {

@@ -29,9 +29,11 @@ import io.kvasir.router.http.HttpHandler;
 import io.kvasir.router.http.HttpReply;
 import io.kvasir.router.http.HttpRequest;
 import io.kvasir.router.limit.RequestLimit;
+import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.limit.UnsentResponses.Reservation;
 import io.kvasir.routing.Guard;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -169,22 +171,28 @@ public final class DynamoDbEndpoint implements HttpHandler {
             HttpRequest request, @Nullable ApiOperation operation, String replyType) {
         long start = System.nanoTime();
         CacheAge cacheAge = new CacheAge();
+        ResponseBudget.Reservation memory = limit.reservation();
         CompletableFuture<HttpReply> response;
         try {
             response =
-                    admitted(request, operation, cacheAge)
+                    admitted(request, operation, cacheAge, memory)
                             .thenApply(body -> success(operation, replyType, body));
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
         }
-        return response.handle((success, thrown) -> {
-            @Nullable DynamoDbError error = thrown == null ? null : error(request, thrown);
-            requests.ended(
-                    operation == null ? "" : operation.name(),
-                    error == null ? DONE : error.type().exceptionName(),
-                    System.nanoTime() - start);
-            return error == null ? withAge(success, cacheAge) : reply(error, replyType);
-        });
+        return response.handle(
+                        (success, thrown) -> {
+                            @Nullable DynamoDbError error =
+                                    thrown == null ? null : error(request, thrown);
+                            requests.ended(
+                                    operation == null ? "" : operation.name(),
+                                    error == null ? DONE : error.type().exceptionName(),
+                                    System.nanoTime() - start);
+                            return error == null
+                                    ? withAge(success, cacheAge)
+                                    : reply(error, replyType);
+                        })
+                .whenComplete((_, _) -> memory.close());
     }
 
     private HttpReply success(@Nullable ApiOperation operation, String contentType, byte[] body) {
@@ -260,7 +268,10 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private CompletableFuture<byte[]> admitted(
-            HttpRequest request, @Nullable ApiOperation operation, CacheAge cacheAge) {
+            HttpRequest request,
+            @Nullable ApiOperation operation,
+            CacheAge cacheAge,
+            Allowance memory) {
         try {
             limit.enter();
         } catch (RequestFailedException e) {
@@ -268,7 +279,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
         }
         CompletableFuture<byte[]> response;
         try {
-            response = respond(request, operation, cacheAge);
+            response = respond(request, operation, cacheAge, memory);
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
         }
@@ -276,12 +287,15 @@ public final class DynamoDbEndpoint implements HttpHandler {
     }
 
     private CompletableFuture<byte[]> respond(
-            HttpRequest request, @Nullable ApiOperation operation, CacheAge cacheAge) {
+            HttpRequest request,
+            @Nullable ApiOperation operation,
+            CacheAge cacheAge,
+            Allowance memory) {
         String principal = operation == null ? "" : principal(request, operation);
         BodyDecompressor.Plain body = plain(request);
         CompletableFuture<byte[]> response;
         try {
-            response = respond(request, body.body(), operation, principal, cacheAge);
+            response = respond(request, body.body(), operation, principal, cacheAge, memory);
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
         }
@@ -321,7 +335,8 @@ public final class DynamoDbEndpoint implements HttpHandler {
             Bytes body,
             @Nullable ApiOperation operation,
             String principal,
-            CacheAge cacheAge) {
+            CacheAge cacheAge,
+            Allowance memory) {
         if (operation == null) {
             if (!body.isEmpty() && !RequestReader.isJson(body.array())) {
                 throw DynamoDbException.serialization("");
@@ -344,7 +359,8 @@ public final class DynamoDbEndpoint implements HttpHandler {
                             cacheAge,
                             Guard.NONE,
                             region,
-                            request.isGone()));
+                            request.isGone(),
+                            memory));
         }
         RequestGuard guard;
         try {
@@ -369,7 +385,8 @@ public final class DynamoDbEndpoint implements HttpHandler {
                                 cacheAge,
                                 guard,
                                 region,
-                                request.isGone()))
+                                request.isGone(),
+                                memory))
                 .thenCompose(call -> operations.handle(operation, input, body, call))
                 .whenComplete((_, thrown) -> guard.end(thrown == null ? DONE : errorName(thrown)));
     }

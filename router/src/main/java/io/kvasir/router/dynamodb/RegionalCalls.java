@@ -25,6 +25,7 @@ import io.kvasir.router.dynamodb.operation.Forwarding;
 import io.kvasir.router.dynamodb.operation.resource.ResourceArn;
 import io.kvasir.router.region.MultiRegion;
 import io.kvasir.routing.Guard;
+import io.kvasir.routing.limit.Allowance;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
@@ -193,7 +194,14 @@ record RegionalCalls(Core core, MultiRegion regions, String local) {
             String[] parts = decode(message);
             Call call =
                     new Call(
-                            "", "", parts[0], new CacheAge(), Guard.NONE, () -> local, () -> false);
+                            "",
+                            "",
+                            parts[0],
+                            new CacheAge(),
+                            Guard.NONE,
+                            () -> local,
+                            () -> false,
+                            Allowance.UNLIMITED);
             if (parts[0].equals(GET_REPLICA)) {
                 Table replica = core.described(call, table).with(ManagedState.NONE);
                 return new ForwardedResponse.Served(

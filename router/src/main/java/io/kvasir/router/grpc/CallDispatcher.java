@@ -9,6 +9,7 @@ import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.limit.RequestLimit;
+import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.Caller;
 import io.kvasir.runtime.trace.GrpcTracing;
@@ -142,17 +143,23 @@ public final class CallDispatcher {
             end(operation, start, callback, null, e);
             return;
         }
+        ResponseBudget.Reservation memory = limit.reservation();
+        Work<R> reserved = caller -> work.start(caller.withAllowance(memory));
         try {
             reply =
                     GrpcTracing.serve(
-                            operation, () -> start(operation, deadline(left), work), _ -> null);
+                            operation, () -> start(operation, deadline(left), reserved), _ -> null);
         } catch (RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
         var _ =
                 reply.whenComplete((value, thrown) -> {
                     limit.leave();
-                    end(operation, start, callback, value, thrown);
+                    try {
+                        end(operation, start, callback, value, thrown);
+                    } finally {
+                        memory.close();
+                    }
                 });
     }
 

@@ -10,9 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/// A data plane that checks each request's tables against the request limit, rejects writes to the
-/// job table, and logs slow requests.
-record GuardedDataPlane(DataPlane data, RequestLimit limit, SlowRequests slow)
+/// A data plane that checks each request's tables against the request limit, reserves memory for
+/// its response, rejects writes to the job table, and logs slow requests.
+record GuardedDataPlane(
+        DataPlane data, RequestLimit limit, ReservedRequests memory, SlowRequests slow)
         implements DataPlane {
     @Override
     public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
@@ -25,10 +26,14 @@ record GuardedDataPlane(DataPlane data, RequestLimit limit, SlowRequests slow)
                 limit.admit(
                         request,
                         caller,
-                        () -> {
-                            queued.set(System.nanoTime() - arrived);
-                            return data.execute(request, caller);
-                        });
+                        () ->
+                                memory.run(
+                                        request,
+                                        caller,
+                                        reserved -> {
+                                            queued.set(System.nanoTime() - arrived);
+                                            return data.execute(request, reserved);
+                                        }));
         var _ =
                 reply.whenComplete((_, _) ->
                         ended(request, caller, System.nanoTime() - arrived, queued.get()));

@@ -11,6 +11,7 @@ import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.rpc.Timer;
 import io.kvasir.runtime.diagnostics.SlowRequests;
 import io.kvasir.runtime.limit.MemoryLimit;
+import io.kvasir.streams.ChangeStreams;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -47,10 +48,12 @@ public final class RequestLimit {
     private final Timer timer;
     private final BooleanSupplier mayWait;
     private final SlowRequests slow;
+    private final ResponseBudget responses;
+    private final ReservedRequests reserved;
     private final Queue<CompletableFuture<Boolean>> paused = new ConcurrentLinkedQueue<>();
     private volatile boolean isStalled;
 
-    /// Creates a limit without windows or pauses.
+    /// Creates a limit without windows, pauses or a limit on memory.
     public RequestLimit(int max) {
         this(
                 max,
@@ -60,9 +63,28 @@ public final class RequestLimit {
                 SlowRequests.OFF);
     }
 
-    /// @param bodies the memory of large HTTP requests, which they also occupy while they wait
+    /// Creates a limit without one on the memory of responses.
     public RequestLimit(
             int max, FairWindows windows, MemoryLimit bodies, Timer timer, SlowRequests slow) {
+        this(
+                max,
+                windows,
+                bodies,
+                new ResponseBudget(new UnsentResponses(Long.MAX_VALUE, () -> 0), timer),
+                timer,
+                slow);
+    }
+
+    /// @param bodies the memory of large HTTP requests, which they also occupy while they wait
+    public RequestLimit(
+            int max,
+            FairWindows windows,
+            MemoryLimit bodies,
+            ResponseBudget responses,
+            Timer timer,
+            SlowRequests slow) {
+        this.responses = responses;
+        this.reserved = new ReservedRequests(responses);
         this.slow = slow;
         this.max = max;
         this.crowded = max - max / 8;
@@ -127,7 +149,16 @@ public final class RequestLimit {
 
     /// Returns a data plane for requests that have passed `enter`.
     public DataPlane guard(DataPlane data) {
-        return new GuardedDataPlane(data, this, slow);
+        return new GuardedDataPlane(data, this, reserved, slow);
+    }
+
+    public ChangeStreams guard(ChangeStreams streams) {
+        return new ReservedStreams(streams, reserved);
+    }
+
+    /// Opens the reservation for a request's response, which becomes its caller's allowance.
+    public ResponseBudget.Reservation reservation() {
+        return responses.open();
     }
 
     /// Admits a request if each of its tables may have one more. At the limit, it can take the

@@ -44,6 +44,7 @@ public final class UnsentResponses {
 
     private long bytes;
     private long dropped;
+    private volatile Runnable onRelease = () -> {};
 
     public UnsentResponses(long bytesMax, LongSupplier nanoTime) {
         this.bytesMax = bytesMax;
@@ -59,12 +60,26 @@ public final class UnsentResponses {
         if (size <= COUNTED_BYTES) {
             return UNCOUNTED;
         }
-        long stalledSince = nanoTime.getAsLong() - UNREAD_MAX.toNanos();
-        disconnectOldestWhile(
-                () -> !fits(size) && responses.getFirst().sinceNanos - stalledSince <= 0);
+        disconnectStalled(size);
         synchronized (this) {
             return fits(size) ? Optional.of(count(size, disconnect)) : Optional.empty();
         }
+    }
+
+    /// Disconnects the clients that have left a response unread for seconds, until there is room.
+    void disconnectStalled(long size) {
+        long stalledSince = nanoTime.getAsLong() - UNREAD_MAX.toNanos();
+        disconnectOldestWhile(
+                () -> !fits(size) && responses.getFirst().sinceNanos - stalledSince <= 0);
+    }
+
+    /// @param listener runs whenever memory becomes free, possibly under this object's lock
+    void onRelease(Runnable listener) {
+        onRelease = listener;
+    }
+
+    long bytesMax() {
+        return bytesMax;
     }
 
     private synchronized boolean fits(long size) {
@@ -157,6 +172,7 @@ public final class UnsentResponses {
                     bytes -= size;
                 }
             }
+            onRelease.run();
         }
     }
 }

@@ -7,6 +7,7 @@ import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.ReadRequest;
+import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.events.RoutingEvents;
@@ -123,6 +124,16 @@ public final class RouterMetrics implements RoutingEvents {
                 .description(description)
                 .strongReference(true)
                 .register(registry);
+    }
+
+    public void measure(ResponseBudget responses) {
+        Gauge.builder("kvasir.responses.reserved.bytes", responses, ResponseBudget::bytes)
+                .description("The memory reserved for responses that are being fetched")
+                .register(registry);
+        gauge(
+                "kvasir.responses.waiting",
+                "Requests that wait for memory for their responses",
+                responses::waiting);
     }
 
     public void measure(UnsentResponses unsent) {

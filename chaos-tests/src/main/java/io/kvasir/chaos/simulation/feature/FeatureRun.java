@@ -12,6 +12,7 @@ import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Sweeps;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.testkit.Seed;
 import io.kvasir.testkit.checker.Verdict;
 import io.kvasir.testkit.simulation.Simulation;
@@ -82,6 +83,10 @@ public class FeatureRun extends TransactionScenario {
     final ItemHistory history = new ItemHistory();
     final Clients clients;
     final Feeds feeds = new Feeds(this);
+
+    /// The memory for the responses to the clients' requests.
+    Allowance allowance = Allowance.UNLIMITED;
+
     private final List<FeatureWorkload> workloads = new ArrayList<>();
     private final Deque<Runnable> alterations = new ArrayDeque<>();
 

@@ -62,7 +62,9 @@ final class Session {
         DataPlane data = withExpired ? router.core.dataWithExpired() : router.core.data();
         router.<Runnable>call(
                 deadline ->
-                        data.execute(request, Caller.anonymous("", deadline))
+                        data.execute(
+                                        request,
+                                        Caller.anonymous("", deadline).withAllowance(run.allowance))
                                 .handle((reply, thrown) ->
                                         thrown == null
                                                 ? () -> done.accept(reply)

@@ -8,11 +8,13 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.internal.v1.ListLocksResponse;
+import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.routing.events.RoutingEvents;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
 import io.kvasir.routing.execute.call.LockSettler;
 import io.kvasir.routing.execute.call.PartitionCalls;
 import io.kvasir.routing.execute.call.RetrySchedule;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.Network;
 import io.kvasir.routing.node.StorageNodes;
@@ -28,6 +30,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,21 +75,40 @@ public final class Execution {
     /// Executes each write independently. Outcomes are in the order of the writes.
     public CompletableFuture<List<KeyWriteOutcome>> write(
             List<KeyWrite> writes, Deadline deadline) {
-        return new WriteRun(this, writes, deadline).run();
+        return write(writes, Allowance.UNLIMITED, deadline);
+    }
+
+    /// @param allowance the memory for returned attributes
+    public CompletableFuture<List<KeyWriteOutcome>> write(
+            List<KeyWrite> writes, Allowance allowance, Deadline deadline) {
+        return new WriteRun(this, writes, deadline).run(allowance);
     }
 
     /// Reads each key independently. Outcomes are in the order of the reads.
     public CompletableFuture<List<ReadOutcome>> read(List<KeyRead> reads, Deadline deadline) {
+        int itemBytesMax = reads.isEmpty() ? 0 : reads.getFirst().options().allowance().partBytes();
+        return read(reads, itemBytesMax, item -> true, deadline);
+    }
+
+    /// Like the other `read`, for a caller that may have no space for all items.
+    ///
+    /// @param itemBytesMax larger items are fetched by a second request; 0 for no limit
+    /// @param isWanted tests each item once, on any thread. If it is false for a larger item, the
+    ///   read fails as throttled
+    public CompletableFuture<List<ReadOutcome>> read(
+            List<KeyRead> reads,
+            int itemBytesMax,
+            Predicate<StoredItem> isWanted,
+            Deadline deadline) {
+        ReadRun run = ReadRun.of(this, reads, itemBytesMax, isWanted, deadline);
         if (committed.isEmpty() || reads.isEmpty() || isStrong(reads.getFirst().options())) {
-            return new ReadRun(this, reads, deadline).run();
+            return run.run();
         }
         List<KeyRange> ranges =
                 reads.stream()
                         .map(read -> new KeyRange(read.key(), read.key().successor()))
                         .toList();
-        return committed
-                .inPlace(ranges, deadline)
-                .thenCompose(inPlace -> new ReadRun(this, reads, deadline).run());
+        return committed.inPlace(ranges, deadline).thenCompose(inPlace -> run.run());
     }
 
     /// The partitions that hold everything a session has read and written; empty if unknown.

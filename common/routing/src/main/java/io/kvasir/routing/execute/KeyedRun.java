@@ -32,7 +32,13 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
     private record Group<P>(Partition partition, List<P> operations) {}
 
     /// The operations of a group to retry, and the reason.
-    public record Retry<P>(List<P> operations, RequestFailure reason) {}
+    ///
+    /// @param atOnce the reason is gone, so no pause is needed
+    public record Retry<P>(List<P> operations, RequestFailure reason, boolean atOnce) {
+        public Retry(List<P> operations, RequestFailure reason) {
+            this(operations, reason, false);
+        }
+    }
 
     private final Execution execution;
     private final Deadline deadline;
@@ -88,7 +94,8 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
             Partition partition = map.at(operation.key()).orElseThrow();
             long sum = bytes.merge(partition, operation.wireBytes(), Long::sum);
             Group<P> group = open.get(partition);
-            if (group == null || sum > groupBytesMax()) {
+            if (group == null
+                    || sum > groupBytesMax()) {
                 group = new Group<>(partition, new ArrayList<>());
                 groups.add(group);
                 open.put(partition, group);
@@ -139,7 +146,9 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
                         Optional<Retry<P>> retry = settle(partition, response, operations);
                         if (retry.isPresent()) {
                             operations = retry.get().operations();
-                            retryOrFail(new Attempt.Failed<>(retry.get().reason(), false));
+                            retryOrFail(
+                                    new Attempt.Failed<>(
+                                            retry.get().reason(), retry.get().atOnce()));
                         }
                     });
         }

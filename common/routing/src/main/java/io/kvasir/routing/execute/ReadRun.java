@@ -14,6 +14,8 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
+import io.kvasir.routing.limit.Allowance;
+import io.kvasir.routing.limit.PartAllowance;
 import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.retry.RetryRules;
@@ -22,10 +24,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
-/// A run of key reads that share their options and projection.
+/// A run of key reads that share their options. Items that a node omits as too large for the
+/// [Allowance] are read by a further run.
 public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
-    record Read(int index, KeyRead read) implements KeyedRun.Pending {
+    record Read(int index, KeyRead read, PartAllowance memory) implements KeyedRun.Pending {
         @Override
         public Bytes key() {
             return read.key();
@@ -38,23 +42,56 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
         }
     }
 
+    private static final RequestFailure UNWANTED =
+            RequestFailure.of(ErrorCode.THROTTLED, "the response has no space for the item");
+
     private final Execution execution;
-    private final List<KeyRead> reads;
+    private final List<Read> reads;
+    private final Predicate<StoredItem> isWanted;
+    private final Deadline deadline;
     private final ReadOutcome[] outcomes;
     private final CompletableFuture<List<ReadOutcome>> result = new CompletableFuture<>();
 
-    ReadRun(Execution execution, List<KeyRead> reads, Deadline deadline) {
+    /// @param itemBytesMax the limit of the first attempt; 0 for none
+    /// @param isWanted tests each item once. If it is false, an omitted item is not read again
+    static ReadRun of(
+            Execution execution,
+            List<KeyRead> reads,
+            int itemBytesMax,
+            Predicate<StoredItem> isWanted,
+            Deadline deadline) {
+        List<Read> pending = new ArrayList<>(reads.size());
+        for (KeyRead read : reads) {
+            pending.add(
+                    new Read(
+                            pending.size(),
+                            read,
+                            new PartAllowance(read.options().allowance(), itemBytesMax)));
+        }
+        return new ReadRun(execution, pending, isWanted, deadline);
+    }
+
+    private ReadRun(
+            Execution execution,
+            List<Read> reads,
+            Predicate<StoredItem> isWanted,
+            Deadline deadline) {
         super(execution, deadline);
         this.execution = execution;
         this.reads = reads;
+        this.isWanted = isWanted;
+        this.deadline = deadline;
         this.outcomes = new ReadOutcome[reads.size()];
     }
 
     CompletableFuture<List<ReadOutcome>> run() {
-        List<Read> pending = new ArrayList<>(reads.size());
-        for (int i = 0; i < reads.size(); i++) {
-            pending.add(new Read(i, reads.get(i)));
+        for (Read read : reads) {
+            read.memory()
+                    .take()
+                    .ifPresent(failure -> outcomes[read.index()] = new ReadOutcome.Failed(failure));
         }
+        List<Read> pending = new ArrayList<>(reads);
+        pending.removeIf(read -> outcomes[read.index()] != null);
         start(pending);
         return result;
     }
@@ -64,7 +101,10 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
             Partition partition, List<Read> reads, Deadline deadline, int failures) {
         KeyRead first = reads.getFirst().read();
         KeysRead.Builder keys = KeysRead.newBuilder();
-        reads.forEach(read -> keys.addKeys(wire(read.key())));
+        for (Read read : reads) {
+            keys.addKeys(wire(read.key()))
+                    .setItemBytesMax(Math.max(keys.getItemBytesMax(), read.memory().bytesMax()));
+        }
         first.projection().ifPresent(keys::setProjection);
         ReadRequest request =
                 of(execution, partition, first.options())
@@ -89,12 +129,24 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
                             + " reads got a response with an item count of "
                             + reply.getItemsCount());
         }
+        List<Read> omitted = new ArrayList<>(0);
         for (int i = 0; i < reads.size(); i++) {
             StoredItem item = reply.getItems(i);
             if (item.hasThrottled()) {
                 fail(reads.get(i), execution.calls().failure(item.getThrottled()));
                 continue;
             }
+            boolean wanted = isWanted.test(item);
+            if (item.getOmittedBytes() > 0) {
+                reads.get(i).memory().omitted(item.getOmittedBytes());
+                if (wanted) {
+                    omitted.add(reads.get(i));
+                } else {
+                    fail(reads.get(i), UNWANTED);
+                }
+                continue;
+            }
+            reads.get(i).memory().received(item.getItem().size());
             end(
                     reads.get(i),
                     item.getTableDeleted()
@@ -103,11 +155,28 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
                                             ErrorCode.TABLE_NOT_FOUND, "the table was deleted"))
                             : new ReadOutcome.Done(item, partition.id(), partition.epoch(), reply));
         }
+        if (!omitted.isEmpty()) {
+            readAgain(omitted);
+        }
         return Optional.empty();
+    }
+
+    private void readAgain(List<Read> omitted) {
+        List<Read> again = new ArrayList<>(omitted.size());
+        omitted.forEach(read -> again.add(new Read(again.size(), read.read(), read.memory())));
+        var unused =
+                new ReadRun(execution, again, item -> true, deadline)
+                        .run()
+                        .thenAccept(ended -> {
+                            for (int i = 0; i < omitted.size(); i++) {
+                                end(omitted.get(i), ended.get(i));
+                            }
+                        });
     }
 
     @Override
     protected boolean mayRetry(Read read, RequestFailure failure) {
+        read.memory().failed();
         return RetryRules.mayRetryRead(failure);
     }
 

@@ -6,11 +6,14 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.proto.ItemCodec;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.internal.v1.WriteResult;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.RetrySchedule;
+import io.kvasir.routing.limit.Allowance;
+import io.kvasir.routing.limit.PartAllowance;
 import io.kvasir.routing.retry.RetryRules;
 import io.kvasir.routing.retry.RetryRules.Idempotency;
 import io.kvasir.routing.session.SessionToken;
@@ -26,9 +29,18 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
     static final class Write implements KeyedRun.Pending {
         private final int index;
         private final KeyWrite write;
+        private final PartAllowance memory;
         private boolean mayHaveHadEffect;
 
-        Write(int index, KeyWrite write) {
+        /// The last response omitted the result, and the next attempt has not been sent.
+        private boolean wasOmitted;
+
+        Write(int index, KeyWrite write, Allowance allowance) {
+            this.memory =
+                    new PartAllowance(
+                            ResponseSizes.returnsItem(write.operation())
+                                    ? allowance
+                                    : Allowance.UNLIMITED);
             this.index = index;
             this.write = write;
         }
@@ -62,10 +74,15 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         this.outcomes = new KeyWriteOutcome[writes.size()];
     }
 
-    CompletableFuture<List<KeyWriteOutcome>> run() {
+    CompletableFuture<List<KeyWriteOutcome>> run(Allowance allowance) {
         List<Write> pending = new ArrayList<>(writes.size());
         for (int i = 0; i < writes.size(); i++) {
-            pending.add(new Write(i, writes.get(i)));
+            Write write = new Write(i, writes.get(i), allowance);
+            write.memory
+                    .take()
+                    .ifPresentOrElse(
+                            failure -> outcomes[write.index] = new KeyWriteOutcome.Failed(failure),
+                            () -> pending.add(write));
         }
         start(pending);
         return result;
@@ -81,8 +98,10 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         request.setWaits(failures > 0);
         boolean safe = true;
         for (Write write : writes) {
-            request.addOperations(write.write.operation());
+            request.addOperations(write.write.operation())
+                    .addReturnedBytesMax(write.memory.bytesMax());
             safe &= write.repeat() == Idempotency.SAFE;
+            write.wasOmitted = false;
         }
         Deadline until =
                 safe
@@ -108,6 +127,9 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         for (int i = 0; i < writes.size(); i++) {
             Write write = writes.get(i);
             WriteResult result = reply.getResults(i);
+            if (result.hasAttributes()) {
+                write.memory.received(result.getAttributes().size());
+            }
             if (!result.hasError()) {
                 SessionToken session =
                         SessionToken.of(partition.id(), partition.epoch(), reply.getAppliedIndex());
@@ -115,6 +137,11 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
                 continue;
             }
             RequestFailure failure = failure(result);
+            if (result.getOmittedBytes() > 0) {
+                write.memory.omitted(result.getOmittedBytes());
+                failure = write.memory.take().orElse(failure);
+                write.wasOmitted = true;
+            }
             if (mayRetry(write, failure)) {
                 again.add(write);
                 reason = failure;
@@ -122,12 +149,19 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
                 fail(write, failure);
             }
         }
-        return reason == null ? Optional.empty() : Optional.of(new Retry<>(again, reason));
+        return reason == null
+                ? Optional.empty()
+                : Optional.of(
+                        new Retry<>(
+                                again, reason, again.stream().allMatch(write -> write.wasOmitted)));
     }
 
     /// Throttled writes are not retried here: the caller backs off, holding no resources.
     @Override
     protected boolean mayRetry(Write write, RequestFailure failure) {
+        if (!write.wasOmitted) {
+            write.memory.failed();
+        }
         write.mayHaveHadEffect |= failure.code().effect() == ErrorCode.Effect.UNKNOWN;
         return failure.code() != ErrorCode.THROTTLED
                 && RetryRules.mayRetry(failure, write.repeat());

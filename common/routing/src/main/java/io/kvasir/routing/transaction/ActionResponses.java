@@ -1,5 +1,6 @@
 package io.kvasir.routing.transaction;
 
+import io.kvasir.model.Limits;
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
@@ -64,8 +65,16 @@ record ActionResponses(List<StepOutcome> outcomes) {
                         error -> error.getLockedForMs() >= TransactionRecovery.STALLED.toMillis());
     }
 
+    /// Returns items only up to the size limit of a transaction, because decoded items can take
+    /// many times the memory of their bytes.
     Canceled canceled() {
-        return new Canceled(outcomes.stream().map(ActionResponses::reason).toList());
+        List<CancellationReason> reasons = new ArrayList<>(outcomes.size());
+        long bytes = 0;
+        for (StepOutcome outcome : outcomes) {
+            reasons.add(reason(outcome, bytes < Limits.TRANSACTION_BYTES_MAX));
+            bytes += result(outcome).map(result -> result.getAttributes().size()).orElse(0);
+        }
+        return new Canceled(reasons);
     }
 
     static Optional<StorageError> error(StepOutcome outcome) {
@@ -80,14 +89,14 @@ record ActionResponses(List<StepOutcome> outcomes) {
                 : Optional.empty();
     }
 
-    private static CancellationReason reason(StepOutcome outcome) {
+    private static CancellationReason reason(StepOutcome outcome, boolean withItem) {
         return result(outcome)
                 .filter(TransactActionResult::hasError)
                 .map(result ->
                         new CancellationReason(
                                 Optional.of(ErrorCode.of(result.getError().getCode())),
                                 result.getError().getMessage(),
-                                result.hasAttributes()
+                                withItem && result.hasAttributes()
                                         ? Optional.of(ItemCodec.fromBytes(result.getAttributes()))
                                         : Optional.empty()))
                 .orElse(CancellationReason.NONE);

@@ -141,7 +141,7 @@ public final class DataReplies {
         return wire.build();
     }
 
-    static Item plainItem(EncodedItem item) {
+    public static Item plainItem(EncodedItem item) {
         return OpaqueItems.of(StoredForm.plain(item.bytes()));
     }
 

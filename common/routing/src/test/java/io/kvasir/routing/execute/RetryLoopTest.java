@@ -37,6 +37,7 @@ import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.execute.stream.StreamCalls;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.node.StorageNodes;
 import io.kvasir.routing.request.ReadOptions;
@@ -233,7 +234,12 @@ class RetryLoopTest {
             case SHARDS ->
                     code(streams.shards(KEYS, ListShardsRequest.getDefaultInstance(), deadline));
             case CHANGES ->
-                    code(streams.changes(KEYS, ReadChangesRequest.getDefaultInstance(), deadline));
+                    code(
+                            streams.changes(
+                                    KEYS,
+                                    ReadChangesRequest.getDefaultInstance(),
+                                    Allowance.UNLIMITED,
+                                    deadline));
             case CHANGED_KEYS ->
                     code(
                             streams.changedKeys(

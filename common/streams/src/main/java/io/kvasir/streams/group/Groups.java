@@ -12,6 +12,7 @@ import io.kvasir.proto.v1.GroupStatus;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.TableAdmin;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.streams.ChangePage;
 import io.kvasir.streams.ChangeStreams;
 import io.kvasir.streams.Position;
@@ -91,7 +92,13 @@ public final class Groups {
         return CompletableFuture.supplyAsync(
                 () -> {
                     Table table = tableOf(name, caller);
-                    GroupLag lag = new GroupLag(states, shards, table, clock.instant(), caller);
+                    GroupLag lag =
+                            new GroupLag(
+                                    states,
+                                    shards,
+                                    table,
+                                    clock.instant(),
+                                    caller.withAllowance(Allowance.UNLIMITED));
                     return states.newestStreams(table, caller).entrySet().stream()
                             .map(group ->
                                     lag.of(new GroupName(name, group.getKey()), group.getValue()))
@@ -139,13 +146,15 @@ public final class Groups {
         StreamSuccession succession =
                 new StreamSuccession(states, streams, request.group(), table, caller);
         Instant end = clock.instant().plus(maxWait(request, caller));
+        // Probes are not returned, so their memory must not stay reserved while the call waits.
+        Caller probing = caller.withAllowance(Allowance.UNLIMITED);
         while (true) {
             StreamSuccession.Current current = succession.current(request.start());
             Reader reader = current.reader();
             ChangeStream stream = current.stream();
             GroupState state = current.state();
             List<String> unread = forget(reader, table, stream, state, caller);
-            GroupSearch search = new GroupSearch(shards, table, stream, state, caller);
+            GroupSearch search = new GroupSearch(shards, table, stream, state, probing);
             Optional<TakenChanges> taken =
                     search.next(
                             clock.instant(), new Shards(reader, request.limit(), unread, caller));

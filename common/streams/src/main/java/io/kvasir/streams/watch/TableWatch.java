@@ -1,14 +1,17 @@
 package io.kvasir.streams.watch;
 
 import io.grpc.Deadline;
+import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.Table;
+import io.kvasir.proto.Errors;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.RawItemChange;
 import io.kvasir.proto.internal.v1.RawWatchResponse;
 import io.kvasir.proto.v1.ItemChangeKind;
 import io.kvasir.routing.Caller;
 import io.kvasir.streams.Change;
+import io.kvasir.streams.ChangePage;
 import io.kvasir.streams.ChangeStreams;
 import io.kvasir.streams.Position;
 import io.kvasir.streams.ReadChanges;
@@ -51,6 +54,7 @@ public final class TableWatch implements AutoCloseable {
     private static final long LOOK_AGAIN_MILLIS = 250;
 
     private final ChangeStreams streams;
+    private final BufferedPages buffered;
     private final Table table;
     private final ChangeStream stream;
     private final Supplier<CompletableFuture<Boolean>> isOn;
@@ -84,12 +88,14 @@ public final class TableWatch implements AutoCloseable {
     /// @param isOn whether the stream may still get shards
     TableWatch(
             ChangeStreams streams,
+            BufferedPages buffered,
             Table table,
             ChangeStream stream,
             WatchPosition from,
             Collection<Shard> shards,
             Supplier<CompletableFuture<Boolean>> isOn) {
         this.streams = streams;
+        this.buffered = buffered;
         this.table = table;
         this.stream = stream;
         this.position = from;
@@ -101,7 +107,8 @@ public final class TableWatch implements AutoCloseable {
     }
 
     /// The next changes, or a heartbeat without any; empty once the stream has ended and everything
-    /// was sent. Only one call may be pending. It fails like a read, which also ends the watch.
+    /// was sent. Only one call may be pending. It fails like a read that is not merely throttled,
+    /// which also ends the watch.
     public CompletableFuture<Optional<RawWatchResponse>> next() {
         CompletableFuture<Optional<RawWatchResponse>> next = new CompletableFuture<>();
         events.run(() -> {
@@ -117,6 +124,7 @@ public final class TableWatch implements AutoCloseable {
             over = true;
             watchedShards.clear();
             due.clear();
+            filled.forEach(watched -> buffered.remove(watched.send()));
             filled.clear();
             requested = null;
         });
@@ -150,7 +158,9 @@ public final class TableWatch implements AutoCloseable {
         long bytes = 0;
         while (!filled.isEmpty() && bytes < BATCH_BYTES_MAX) {
             WatchedShard watched = filled.remove();
-            for (Change change : watched.send().changes()) {
+            ChangePage page = watched.send();
+            buffered.remove(page);
+            for (Change change : page.changes()) {
                 RawItemChange wire = toWire(change);
                 batch.addChanges(wire);
                 bytes += wire.getSerializedSize();
@@ -236,16 +246,38 @@ public final class TableWatch implements AutoCloseable {
                                         return;
                                     }
                                     if (page == null) {
-                                        fail(thrown);
-                                    } else if (page.changes().isEmpty()) {
-                                        watched.pass(page);
-                                        advance(watched);
+                                        failed(watched, thrown);
                                     } else {
-                                        watched.keep(page);
-                                        filled.add(watched);
+                                        received(watched, page);
                                     }
                                     proceed();
                                 }));
+    }
+
+    /// Drops a page for which there is no memory. It is read again when the client is ready.
+    private void received(WatchedShard watched, ChangePage page) {
+        if (page.changes().isEmpty()) {
+            watched.pass(page);
+            advance(watched);
+        } else if (buffered.add(page, requested != null)) {
+            watched.keep(page);
+            filled.add(watched);
+        } else {
+            due.add(watched);
+        }
+    }
+
+    private void failed(WatchedShard watched, Throwable thrown) {
+        if (Errors.of(Errors.cause(thrown)).code() == ErrorCode.THROTTLED) {
+            later(
+                    LOOK_AGAIN_MILLIS,
+                    () -> {
+                        due.add(watched);
+                        proceed();
+                    });
+        } else {
+            fail(thrown);
+        }
     }
 
     private static Caller caller(String operation) {

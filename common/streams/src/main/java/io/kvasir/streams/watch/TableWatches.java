@@ -22,10 +22,16 @@ import java.util.concurrent.CompletableFuture;
 
 /// A factory for watches of tables' changes.
 public final class TableWatches {
+    private final BufferedPages buffered;
     private final ChangeStreams streams;
     private final TableAdmin tables;
 
     public TableWatches(ChangeStreams streams, TableAdmin tables) {
+        this(streams, tables, BufferedPages.ofHeap());
+    }
+
+    TableWatches(ChangeStreams streams, TableAdmin tables, BufferedPages buffered) {
+        this.buffered = buffered;
         this.streams = streams;
         this.tables = tables;
     }
@@ -103,6 +109,7 @@ public final class TableWatches {
                             known.orElseGet(() -> start(request, table, stream, shards));
                     return new TableWatch(
                             streams,
+                            buffered,
                             table,
                             stream,
                             from,

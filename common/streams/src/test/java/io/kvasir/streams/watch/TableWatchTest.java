@@ -7,20 +7,29 @@ import static io.kvasir.streams.StreamsFixture.within;
 import static io.kvasir.testkit.cluster.FakeCluster.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.ErrorCode;
+import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.ChangeStream;
 import io.kvasir.model.table.ItemKeys;
+import io.kvasir.model.table.Table;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.ItemChange;
 import io.kvasir.proto.v1.WatchRequest;
 import io.kvasir.proto.v1.WatchResponse;
 import io.kvasir.proto.v1.WatchStart;
+import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
+import io.kvasir.streams.ChangePage;
 import io.kvasir.streams.ChangeStreams;
+import io.kvasir.streams.Position;
+import io.kvasir.streams.ReadChanges;
+import io.kvasir.streams.Shard;
 import io.kvasir.testkit.cluster.FakeCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +38,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +96,82 @@ class TableWatchTest {
                     DataPlane.await(watch.next()).orElseThrow().toByteString());
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void readsAgainWhatWasThrottledOrCouldNotBeBuffered() {
+        cluster.split(ItemKeys.ofItem(TABLE, item("k0", 0, "v")), 2);
+        IntStream.range(0, 20).forEach(i -> change("k" + i, 1));
+        HeldReads streams = new HeldReads(ChangeStreams.of(core), new LinkedBlockingQueue<>());
+        watches = new TableWatches(streams, core.tables(), new BufferedPages(0));
+        TableWatch watch = begin(request().setStart(WatchStart.BEGINNING));
+        next(watch);
+
+        var first = watch.next();
+        while (streams.held.size() < 2) {
+            streams.next().pass();
+        }
+        HeldReads.Read one = streams.next();
+        HeldReads.Read unawaited = streams.next();
+        one.result.completeExceptionally(
+                new RequestFailedException(ErrorCode.THROTTLED, "no memory"));
+        streams.next().pass();
+        int received = DataPlane.await(first).orElseThrow().getChangesCount();
+        unawaited.pass();
+        var second = watch.next();
+
+        assertThat(second).isNotDone();
+        while (!second.isDone()) {
+            streams.next().pass();
+        }
+        assertThat(received + DataPlane.await(second).orElseThrow().getChangesCount())
+                .isEqualTo(20);
+        watch.close();
+    }
+
+    /// Streams whose reads end when the test says so. Long polls never end.
+    private record HeldReads(ChangeStreams real, BlockingQueue<Read> held)
+            implements ChangeStreams {
+        record Read(Supplier<ChangePage> page, CompletableFuture<ChangePage> result) {
+            void pass() {
+                result.complete(page.get());
+            }
+        }
+
+        Read next() {
+            return Uninterruptibles.takeUninterruptibly(held);
+        }
+
+        @Override
+        public CompletableFuture<ChangePage> read(ReadChanges request, Caller caller) {
+            Read read =
+                    new Read(
+                            () -> DataPlane.await(real.read(request, caller)),
+                            new CompletableFuture<>());
+            if (request.maxWait().isZero()) {
+                held.add(read);
+            }
+            return read.result;
+        }
+
+        @Override
+        public CompletableFuture<List<Shard>> shards(
+                Table table, ChangeStream stream, Caller caller) {
+            return CompletableFuture.completedFuture(
+                    DataPlane.await(real.shards(table, stream, caller)));
+        }
+
+        @Override
+        public CompletableFuture<SequencedMap<Shard, Position>> latest(
+                Table table, ChangeStream stream, Caller caller) {
+            return real.latest(table, stream, caller);
+        }
+
+        @Override
+        public CompletableFuture<Position> latest(
+                Table table, ChangeStream stream, Shard shard, Caller caller) {
+            return real.latest(table, stream, shard, caller);
         }
     }
 

@@ -69,6 +69,9 @@ public sealed interface TransactionResult extends CommandOutcome {
         /// Another transaction has locked the item.
         record Conflict(TransactionId holder, long ageMs) implements ActionResult {}
 
+        /// As `WriteOutcome.TooLarge`.
+        record TooLarge(int returnedBytes) implements ActionResult {}
+
         record Invalid(String message) implements ActionResult {}
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param blind whether the caller does not need the current item's size
 /// @param withExpired whether an expired item is visible until it is deleted, regardless of the
 ///   table's setting
+/// @param returnedBytesMax the write is rejected if it would return more; 0 for no limit
 public record WriteCommand(
         Bytes key,
         Optional<RequestToken> token,
@@ -24,8 +25,31 @@ public record WriteCommand(
         ReturnedAttributes returned,
         boolean itemOnConditionFailure,
         boolean blind,
-        boolean withExpired)
+        boolean withExpired,
+        int returnedBytesMax)
         implements LeaderCommand {
+
+    /// Creates a write that may return attributes of any size.
+    public WriteCommand(
+            Bytes key,
+            Optional<RequestToken> token,
+            Change change,
+            Optional<BoundCondition> condition,
+            ReturnedAttributes returned,
+            boolean itemOnConditionFailure,
+            boolean blind,
+            boolean withExpired) {
+        this(
+                key,
+                token,
+                change,
+                condition,
+                returned,
+                itemOnConditionFailure,
+                blind,
+                withExpired,
+                0);
+    }
 
     /// Creates a write that is not blind and does not see expired items.
     public WriteCommand(

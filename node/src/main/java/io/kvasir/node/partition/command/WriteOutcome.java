@@ -70,6 +70,9 @@ public sealed interface WriteOutcome extends CommandOutcome {
         }
     }
 
+    /// The attributes to return exceed the command's limit, and the write was not applied.
+    record TooLarge(int returnedBytes) implements WriteOutcome {}
+
     /// A transaction has locked the item, and the write was not applied.
     record Conflicted(TransactionId holder, long ageMs) implements WriteOutcome {}
 }

@@ -67,7 +67,7 @@ public record TokenRecord(long fingerprint, long expiresAtMs, WriteOutcome outco
                 value.varint(failed.oldSizeBytes());
                 attributes(failed.attributes(), value);
             }
-            case WriteOutcome.Conflicted _ ->
+            case WriteOutcome.Conflicted _, WriteOutcome.TooLarge _ ->
                     throw new IllegalStateException(
                             "a transaction conflict is not a final outcome and cannot be stored");
         }

@@ -224,6 +224,8 @@ public final class TransactionEvaluator {
                             failed.code() == ErrorCode.CONDITION_FAILED
                                     ? new ActionResult.ConditionFailed(failed.attributes())
                                     : new ActionResult.Invalid(failed.message()));
+            case WriteOutcome.TooLarge(int bytes) ->
+                    ActionEvaluation.rejected(new ActionResult.TooLarge(bytes));
             case WriteOutcome.Conflicted conflicted ->
                     ActionEvaluation.rejected(
                             new ActionResult.Conflict(conflicted.holder(), conflicted.ageMs()));

@@ -27,6 +27,7 @@ import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.PathSelection;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.StoredForm;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,12 +64,17 @@ public final class WriteEvaluator {
         Bytes stored = context.view().apply(key);
         TokenRecord known = stored == null ? null : TokenRecord.decode(key, stored);
         if (known != null && !Safeguard.TOKEN_CHECK.isOff()) {
-            return new Evaluation(
-                    known.fingerprint() == token.fingerprint() ? known.outcome() : mismatch(token),
-                    List.of());
+            return limited(
+                    command,
+                    new Evaluation(
+                            known.fingerprint() == token.fingerprint()
+                                    ? known.outcome()
+                                    : mismatch(token),
+                            List.of()));
         }
         Evaluation first = unlessLocked(command, context);
-        if (first.outcome() instanceof WriteOutcome.Conflicted) {
+        if (first.outcome() instanceof WriteOutcome.Conflicted
+                || first.outcome() instanceof WriteOutcome.TooLarge) {
             return first;
         }
         TokenRecord remembered =
@@ -77,6 +83,20 @@ public final class WriteEvaluator {
         List<Mutation> mutations = new ArrayList<>(first.mutations());
         mutations.add(new Mutation.Put(key, remembered.atLevel(context.level()).encode(key)));
         return new Evaluation(first.outcome(), mutations);
+    }
+
+    /// Discards an evaluation that returns more than its caller has memory for.
+    private static Evaluation limited(WriteCommand command, Evaluation evaluation) {
+        Optional<Bytes> returned =
+                switch (evaluation.outcome()) {
+                    case WriteOutcome.Done done -> done.attributes();
+                    case WriteOutcome.Failed failed -> failed.attributes();
+                    case WriteOutcome.Conflicted _, WriteOutcome.TooLarge _ -> Optional.empty();
+                };
+        int bytes = returned.isPresent() ? returned.get().length() : 0;
+        return ResponseSizes.exceeds(bytes, command.returnedBytesMax())
+                ? new Evaluation(new WriteOutcome.TooLarge(bytes), List.of())
+                : evaluation;
     }
 
     private static WriteOutcome mismatch(RequestToken token) {
@@ -159,13 +179,17 @@ public final class WriteEvaluator {
         try {
             if (command.condition().isPresent()
                     && !command.condition().get().test(before.named())) {
-                return failed(
-                        ErrorCode.CONDITION_FAILED,
-                        CONDITION_FAILED,
-                        command.itemOnConditionFailure() ? before.attributes() : Optional.empty(),
-                        before);
+                return limited(
+                        command,
+                        failed(
+                                ErrorCode.CONDITION_FAILED,
+                                CONDITION_FAILED,
+                                command.itemOnConditionFailure()
+                                        ? before.attributes()
+                                        : Optional.empty(),
+                                before));
             }
-            return onSuccess.apply(before);
+            return limited(command, onSuccess.apply(before));
         } catch (InvalidArgumentException e) {
             WriteOutcome.Failed invalid =
                     new WriteOutcome.Failed(

@@ -2,6 +2,7 @@ package io.kvasir.router.dynamodb.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.model.item.AttributeValue;
@@ -12,7 +13,6 @@ import io.kvasir.router.dynamodb.error.DynamoDbError.CancellationReason;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.ThrottleMapping;
 import io.kvasir.routing.request.EncodedItem;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,9 @@ public final class JsonReply {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int BYTES_FIRST = 512;
 
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(BYTES_FIRST);
+    /// Grows in blocks. An array that doubles would take up to three times the size of the JSON.
+    private final ByteArrayBuilder bytes = new ByteArrayBuilder(BYTES_FIRST);
+
     private final JsonGenerator json;
 
     /// A callback that writes the members of the response object.

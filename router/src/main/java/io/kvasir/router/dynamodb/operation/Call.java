@@ -1,6 +1,7 @@
 package io.kvasir.router.dynamodb.operation;
 
 import io.kvasir.routing.Guard;
+import io.kvasir.routing.limit.Allowance;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 /// @param cacheAge the staleness of the cached results that the request has read
 /// @param region the region that the request is signed for, which only global tables consider
 /// @param isGone whether the client has disconnected or canceled
+/// @param allowance the memory for the response
 public record Call(
         String host,
         String principal,
@@ -19,9 +21,11 @@ public record Call(
         CacheAge cacheAge,
         Guard guard,
         Supplier<String> region,
-        BooleanSupplier isGone) {
+        BooleanSupplier isGone,
+        Allowance allowance) {
     /// Returns the context of a part of this request that has an outcome of its own.
     public Call part() {
-        return new Call(host, principal, operation, cacheAge, guard.part(), region, isGone);
+        return new Call(
+                host, principal, operation, cacheAge, guard.part(), region, isGone, allowance);
     }
 }

@@ -243,7 +243,9 @@ public final class Core {
                 call.operation(),
                 Deadline.after(timeout.toMillis(), TimeUnit.MILLISECONDS),
                 call.guard(),
-                call.isGone());
+                call.isGone(),
+                "",
+                call.allowance());
     }
 
     /// Parses a table name or ARN that has passed the shape's constraints and [ArnScope].

@@ -63,7 +63,8 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
         if (request.hasRange()) {
             return request;
         }
-        KeysRead.Builder projection = KeysRead.newBuilder();
+        KeysRead.Builder projection =
+                KeysRead.newBuilder().setItemBytesMax(request.getKeys().getItemBytesMax());
         if (request.getKeys().hasProjection()) {
             projection.setProjection(request.getKeys().getProjection());
         }

@@ -1,10 +1,10 @@
 package io.kvasir.routing.execute.call;
 
 import io.kvasir.model.cluster.Level;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.proto.internal.v1.WriteRequest;
 import io.kvasir.proto.internal.v1.WriteResponse;
-import io.kvasir.proto.v1.ReturnValues;
 import io.kvasir.routing.execute.call.RequestBatcher.Merger;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,10 +63,7 @@ final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
     long weight(WriteRequest request) {
         long bytes = request.getSerializedSize();
         for (WriteOperation operation : request.getOperationsList()) {
-            boolean returning =
-                    operation.getReturnValues() != ReturnValues.NONE
-                            || operation.getReturnItemOnConditionFailure();
-            bytes += returning ? RETURNING_BYTES : 0;
+            bytes += ResponseSizes.returnsItem(operation) ? RETURNING_BYTES : 0;
         }
         return Math.max(bytes, request.getOperationsCount() * OPERATION_BYTES_MIN);
     }
@@ -82,6 +79,11 @@ final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
                         micros <= 0
                                 ? operation
                                 : operation.toBuilder().setDeadlineEarlierMicros(micros).build());
+            }
+        }
+        for (WriteRequest request : requests) {
+            for (int i = 0; i < request.getOperationsCount(); i++) {
+                merged.addReturnedBytesMax(ResponseSizes.returnedBytesMax(request, i));
             }
         }
         return merged.build();

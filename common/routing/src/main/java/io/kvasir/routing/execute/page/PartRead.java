@@ -4,12 +4,14 @@ import io.grpc.Deadline;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Partition;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadAdmission;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.ReadRun;
 import io.kvasir.routing.execute.RetryLoop;
+import io.kvasir.routing.limit.PartAllowance;
 import io.kvasir.routing.map.ClusterMap;
 import io.kvasir.routing.request.ReadOptions;
 import java.util.Optional;
@@ -26,6 +28,7 @@ final class PartRead extends RetryLoop {
     private final boolean backward;
     private final Function<KeyRange, RangeRead> read;
     private final CompletableFuture<Response> result = new CompletableFuture<>();
+    private final PartAllowance memory;
     private ReadAdmission admission = ReadAdmission.WHOLE_REQUEST;
 
     /// @param backward start with the part that has the last keys
@@ -42,6 +45,7 @@ final class PartRead extends RetryLoop {
         this.range = range;
         this.backward = backward;
         this.read = read;
+        this.memory = new PartAllowance(options.allowance());
     }
 
     /// @param continues an earlier part of the page was admitted, so no throughput limit applies
@@ -59,6 +63,10 @@ final class PartRead extends RetryLoop {
 
     @Override
     protected void send(ClusterMap map) {
+        memory.take().ifPresentOrElse(this::fail, () -> sendToFirst(map));
+    }
+
+    private void sendToFirst(ClusterMap map) {
         Partition partition = first(map, range, backward).orElseThrow();
         KeyRange part = partition.range().intersection(range);
         if (part == null) {
@@ -66,12 +74,27 @@ final class PartRead extends RetryLoop {
         }
         var request =
                 ReadRun.of(execution, partition, options)
-                        .setRange(read.apply(part))
+                        .setRange(
+                                read.apply(part).toBuilder().setResponseBytesMax(memory.bytesMax()))
                         .setAdmission(admission)
                         .build();
         onResponse(
                 execution.calls().read(partition, request, rangeDeadline(0), failures()),
-                response -> result.complete(new Response(part, partition, response)));
+                response -> {
+                    if (response.getOmittedBytes() > 0) {
+                        memory.omitted(response.getOmittedBytes());
+                        attempt();
+                    } else {
+                        memory.received(ResponseSizes.of(response));
+                        result.complete(new Response(part, partition, response));
+                    }
+                });
+    }
+
+    @Override
+    protected boolean mayRetry(RequestFailure failure) {
+        memory.failed();
+        return super.mayRetry(failure);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.Projection;
 import io.kvasir.proto.internal.v1.RangeRead;
+import io.kvasir.routing.limit.Allowance;
 import io.kvasir.routing.request.ReadOptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,16 +51,16 @@ public record RangeScan(
 
     /// The same scan with strong consistency.
     public RangeScan strong() {
+        return with(options.strong());
+    }
+
+    public RangeScan with(Allowance allowance) {
+        return with(options.withAllowance(allowance));
+    }
+
+    private RangeScan with(ReadOptions other) {
         return new RangeScan(
-                range,
-                backward,
-                limit,
-                bytesMax,
-                filter,
-                projection,
-                countOnly,
-                options.strong(),
-                localIndex);
+                range, backward, limit, bytesMax, filter, projection, countOnly, other, localIndex);
     }
 
     /// Builds the request for one partition.

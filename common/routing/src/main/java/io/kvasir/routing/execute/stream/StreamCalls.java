@@ -1,8 +1,10 @@
 package io.kvasir.routing.execute.stream;
 
 import io.grpc.Deadline;
+import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Partition;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.ChangedKeysRequest;
 import io.kvasir.proto.internal.v1.ChangedKeysResponse;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
@@ -14,7 +16,10 @@ import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.RangeFanOut;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.PartitionCalls;
+import io.kvasir.routing.limit.Allowance;
+import io.kvasir.routing.limit.PartAllowance;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -57,13 +62,57 @@ public final class StreamCalls {
     ///
     /// @param request without the partition
     public CompletableFuture<List<ReadChangesResponse>> changes(
-            KeyRange keys, ReadChangesRequest request, Deadline deadline) {
-        return new FanOut<>(
-                        calls::changes,
+            KeyRange keys, ReadChangesRequest request, Allowance allowance, Deadline deadline) {
+        return new FanOut<ReadChangesRequest, ReadChangesResponse>(
+                        (partition, sent, until, failures) ->
+                                changes(
+                                        partition,
+                                        sent,
+                                        new PartAllowance(allowance),
+                                        until,
+                                        failures),
                         ref -> request.toBuilder().setPartition(ref).build(),
                         request.getWaitMs(),
                         deadline)
                 .run(keys);
+    }
+
+    /// Sends one attempt, and repeats it if the page is too large for the memory that it has taken.
+    private CompletableFuture<Attempt<ReadChangesResponse>> changes(
+            Partition partition,
+            ReadChangesRequest request,
+            PartAllowance memory,
+            Deadline deadline,
+            int failures) {
+        Optional<RequestFailure> noMemory = memory.take();
+        if (noMemory.isPresent()) {
+            return CompletableFuture.completedFuture(new Attempt.Failed<>(noMemory.get(), false));
+        }
+        ReadChangesRequest limited =
+                request.toBuilder().setResponseBytesMax(memory.bytesMax()).build();
+        return calls.changes(partition, limited, deadline, failures)
+                .thenCompose(attempt -> {
+                    ReadChangesResponse page =
+                            attempt instanceof Attempt.Responded<ReadChangesResponse> responded
+                                    ? responded.reply()
+                                    : ReadChangesResponse.getDefaultInstance();
+                    if (attempt instanceof Attempt.Failed) {
+                        memory.failed();
+                    }
+                    if (page.getOmittedBytes() == 0) {
+                        memory.received(ResponseSizes.of(page));
+                        return CompletableFuture.completedFuture(attempt);
+                    }
+                    memory.omitted(page.getOmittedBytes());
+                    // A lagging replica must not wait for the changes while their memory is
+                    // reserved.
+                    return changes(
+                            partition,
+                            request.toBuilder().clearWaitMs().build(),
+                            memory,
+                            deadline,
+                            failures);
+                });
     }
 
     /// A method of `PartitionCalls`.

@@ -4,7 +4,6 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.expression.partiql.Statement;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableUnits;
@@ -62,7 +61,10 @@ record BatchExecuteStatementHandler(Core core) implements ApiOperation.Handler<b
 
     /// @param table the table name; empty if the statement could not be parsed
     private record Outcome(
-            String table, Optional<Item> item, Optional<DynamoDbError> error, TableUnits units) {
+            String table,
+            Optional<EncodedItem> item,
+            Optional<DynamoDbError> error,
+            TableUnits units) {
         static Outcome failed(String table, DynamoDbError error) {
             return new Outcome(table, Optional.empty(), Optional.of(error), TableUnits.NONE);
         }
@@ -229,8 +231,8 @@ record BatchExecuteStatementHandler(Core core) implements ApiOperation.Handler<b
             String table, Action action, CompletableFuture<WriteReply> writing) {
         try {
             WriteReply written = DataPlane.await(writing);
-            Optional<Item> attributes =
-                    written.attributes().map(EncodedItem::item).filter(item -> !item.isEmpty());
+            Optional<EncodedItem> attributes =
+                    written.attributes().filter(item -> !item.bytes().isEmpty());
             return new Outcome(table, attributes, Optional.empty(), written.units());
         } catch (RequestFailedException e) {
             return Outcome.failed(

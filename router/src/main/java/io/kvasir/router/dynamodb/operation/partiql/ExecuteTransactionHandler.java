@@ -8,7 +8,6 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.partiql.Returning;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableUnits;
@@ -30,6 +29,7 @@ import io.kvasir.router.dynamodb.operation.Requests;
 import io.kvasir.router.dynamodb.operation.transaction.KeyErrors;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shapes;
+import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.TransactGet;
 import io.kvasir.routing.request.TransactGetReply.Found;
@@ -131,7 +131,7 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
                             e, selects.stream().map(each -> each.request().table()).toList());
         }
         SequencedMap<String, TableUnits> units = new LinkedHashMap<>();
-        List<Optional<Item>> items = new ArrayList<>();
+        List<Optional<EncodedItem>> items = new ArrayList<>();
         for (int i = 0; i < selects.size(); i++) {
             units.merge(
                     selects.get(i).request().table().value(),
@@ -250,13 +250,13 @@ record ExecuteTransactionHandler(Core core) implements ApiOperation.Handler<byte
 
     private static byte[] reply(
             Structure request,
-            List<Optional<Item>> items,
+            List<Optional<EncodedItem>> items,
             SequencedMap<String, TableUnits> units,
             Use use) {
         ConsumedCapacity capacity = ConsumedCapacity.wanted(request);
         return JsonReply.object(reply -> {
             reply.startList("Responses");
-            for (Optional<Item> item : items) {
+            for (Optional<EncodedItem> item : items) {
                 reply.startObject();
                 if (item.isPresent()) {
                     reply.item("Item", item.get());
