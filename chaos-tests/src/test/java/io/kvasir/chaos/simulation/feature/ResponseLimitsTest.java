@@ -192,4 +192,18 @@ class ResponseLimitsTest {
                 .filteredOn(reason -> reason.item().isPresent())
                 .hasSize(11);
     }
+
+    @Test
+    void eachItemOfAReadTransactionHasItsOwnProjection() {
+        write(2, LARGE);
+        GetItem projected =
+                new GetItem(
+                        run.table.name, key(0), ReadOptions.STRONG, "padding", Substitutions.NONE);
+
+        var reply = (TransactGetReply) send(new TransactGet(List.of(projected, get(1))));
+
+        assertThat(reply.items())
+                .map(found -> found.item().orElseThrow().item().attributes().size() == 1)
+                .containsExactly(true, false);
+    }
 }

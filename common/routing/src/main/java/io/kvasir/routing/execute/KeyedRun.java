@@ -68,6 +68,11 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
         return Execution.GROUP_BYTES_MAX;
     }
 
+    /// Whether two operations on one partition can be sent in one request.
+    protected boolean canShareRequest(P one, P other) {
+        return true;
+    }
+
     protected final void start(List<P> operations) {
         open.set(operations.size());
         if (operations.isEmpty()) {
@@ -95,7 +100,8 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
             long sum = bytes.merge(partition, operation.wireBytes(), Long::sum);
             Group<P> group = open.get(partition);
             if (group == null
-                    || sum > groupBytesMax()) {
+                    || sum > groupBytesMax()
+                    || !canShareRequest(group.operations().getFirst(), operation)) {
                 group = new Group<>(partition, new ArrayList<>());
                 groups.add(group);
                 open.put(partition, group);

@@ -174,6 +174,12 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
                         });
     }
 
+    /// A request has one projection, whereas each item of a read transaction has its own.
+    @Override
+    protected boolean canShareRequest(Read one, Read other) {
+        return one.read().projection().equals(other.read().projection());
+    }
+
     @Override
     protected boolean mayRetry(Read read, RequestFailure failure) {
         read.memory().failed();
