@@ -42,17 +42,23 @@ final class LoopbackMachine implements AutoCloseable {
             List.of(
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",
-                    "-XX:+UseSerialGC",
+                    "-XX:+ExitOnOutOfMemoryError",
                     "-XX:TieredStopAtLevel=1",
                     "-Xmx512m");
 
     record Ran(int status, String out, String err) {}
 
     private final Path home;
+    private final String collector;
     private final MachineDirectory directory;
     private Optional<Process> server = Optional.empty();
 
     LoopbackMachine(Path home) throws IOException {
+        this(home, "-XX:+UseSerialGC");
+    }
+
+    LoopbackMachine(Path home, String collector) throws IOException {
+        this.collector = collector;
         this.home = Files.createDirectories(home);
         directory = new MachineDirectory(home.resolve("data"));
     }
@@ -111,6 +117,7 @@ final class LoopbackMachine implements AutoCloseable {
 
     private ProcessBuilder process(String command) {
         List<String> words = new ArrayList<>(Build.present().toolCommand(JAVA_OPTIONS));
+        words.add(1, collector);
         words.add(Build.MAIN_CLASS);
         words.addAll(List.of(command.replaceFirst("^kvasir ", "").split(" ")));
         ProcessBuilder builder = new ProcessBuilder(words);
@@ -134,8 +141,14 @@ final class LoopbackMachine implements AutoCloseable {
                 .build();
     }
 
-    /// The document from which this machine's console shows the health.
-    String consoleDocument() throws IOException, InterruptedException, GeneralSecurityException {
+    void assertRunning() throws IOException {
+        assertThat(server.orElseThrow().isAlive())
+                .as(Files.readString(home.resolve("log")))
+                .isTrue();
+    }
+
+    /// A context that trusts this machine's cluster.
+    SSLContext tls() throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         try (InputStream in = Files.newInputStream(directory.authorities())) {
@@ -146,6 +159,11 @@ final class LoopbackMachine implements AutoCloseable {
         trust.init(trusted);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
+        return tls;
+    }
+
+    /// The document from which this machine's console shows the health.
+    String consoleDocument() throws IOException, InterruptedException, GeneralSecurityException {
         var key = directory.userKey("admin").orElseThrow();
         byte[] login = (key.getKey() + ":" + key.getValue()).getBytes(StandardCharsets.UTF_8);
         int port = MachineSettings.stored(directory).port(Port.HTTP);
@@ -157,7 +175,7 @@ final class LoopbackMachine implements AutoCloseable {
                                 "Basic " + Base64.getEncoder().encodeToString(login))
                         .timeout(TIMEOUT)
                         .build();
-        try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
+        try (HttpClient http = HttpClient.newBuilder().sslContext(tls()).build()) {
             return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
         }
     }
