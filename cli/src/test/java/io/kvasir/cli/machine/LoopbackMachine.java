@@ -142,9 +142,10 @@ final class LoopbackMachine implements AutoCloseable {
     }
 
     void assertRunning() throws IOException {
-        assertThat(server.orElseThrow().isAlive())
-                .as(Files.readString(home.resolve("log")))
-                .isTrue();
+        String log = Files.readString(home.resolve("log"));
+        // A process is still alive for a moment after it has reported this.
+        assertThat(log.lines()).noneMatch(line -> line.contains("OutOfMemoryError"));
+        assertThat(server.orElseThrow().isAlive()).as(log).isTrue();
     }
 
     /// A context that trusts this machine's cluster.
