@@ -124,9 +124,9 @@ public final class ReplicaAccess {
     /// are left to that region. For a description, so are those on the caller, so that a policy
     /// which admits only some users does not break their Terraform plans.
     ///
-    /// @param message the operation's name, a newline and its JSON
-    public void requireForwarded(String message, Resource table) {
-        String[] lines = message.split("\n", 2);
+    /// @param call the operation's name, a newline and its JSON
+    public void requireForwarded(String call, Resource table) {
+        String[] lines = call.split("\n", 2);
         String operation =
                 (lines[0].equals(GET_REPLICA) && lines.length == 2) ? lines[1] : lines[0];
         Permission permission =
