@@ -33,7 +33,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,9 +41,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -738,44 +734,6 @@ class BackupSetupCommandTest {
                                         + file))
                 .isOne();
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("retired key");
-    }
-
-    @Test
-    @EnabledOnOs(OS.LINUX)
-    @Timeout(120)
-    void forgettingTheArchiveNeedsConsentOnATerminal() throws Exception {
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                ProcessHandle.current().info().command().orElseThrow(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path")));
-        words.addAll(
-                List.of(
-                        Kvasir.class.getName(),
-                        "backup",
-                        "forget",
-                        "-e",
-                        "localhost:" + router.getPort()));
-        Process terminal =
-                new ProcessBuilder(
-                                "script",
-                                "-qec",
-                                "'" + String.join("' '", words) + "'",
-                                "/dev/null")
-                        .redirectErrorStream(true)
-                        .start();
-        try (var keyboard = terminal.getOutputStream()) {
-            keyboard.write("n\n".getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-
-            assertThat(new String(terminal.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .contains("nothing was changed");
-        } finally {
-            terminal.destroy();
-        }
-        assertThat(calls).isEmpty();
     }
 
     @Test

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.cli.KvasirProcess.Ran;
-import io.kvasir.launcher.Build;
 import io.kvasir.launcher.RunningCluster;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -207,30 +205,24 @@ class TypedValuesIT {
         ok("table create T -p id");
         ok("item put T id=10001");
         ok("item put T id=10002");
-        List<String> words =
-                new ArrayList<>(Build.present().command(List.of("-XX:TieredStopAtLevel=1")));
-        words.addAll(List.of(Build.MAIN_CLASS, "bulk", "delete", table, "-e", cluster.endpoint()));
-        words.addAll(List.of("--filter", "id <> :keep", "--value", ":keep=10001"));
-        String command = "'" + String.join("' '", words) + "'";
 
-        Process terminal =
-                new ProcessBuilder("script", "-qec", command, "/dev/null")
-                        .redirectErrorStream(true)
-                        .start();
-        try (var keyboard = terminal.getOutputStream()) {
-            keyboard.write("n\n".getBytes(StandardCharsets.UTF_8));
-            keyboard.flush();
-
-            assertThat(new String(terminal.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .containsSubsequence(
-                            "filter: id <> \"10001\" (S)",
-                            "would delete 1 of 2 items:",
-                            "{\"id\":\"10002\"}",
-                            "[y/N]",
-                            "nothing was changed");
-        } finally {
-            terminal.destroy();
-        }
+        assertThat(
+                        ConfirmationIT.declining(
+                                "bulk",
+                                "delete",
+                                table,
+                                "-e",
+                                cluster.endpoint(),
+                                "--filter",
+                                "id <> :keep",
+                                "--value",
+                                ":keep=10001"))
+                .containsSubsequence(
+                        "filter: id <> \"10001\" (S)",
+                        "would delete 1 of 2 items:",
+                        "{\"id\":\"10002\"}",
+                        "[y/N]",
+                        "nothing was changed");
         ok("item get T 10002 --strong");
     }
 
