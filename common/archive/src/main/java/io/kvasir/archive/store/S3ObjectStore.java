@@ -75,6 +75,7 @@ final class S3ObjectStore implements ObjectStore {
     private final S3Client client;
     private final String bucket;
     private final String root;
+    private final Optional<URI> endpoint;
 
     /// @param root empty, or ending in a slash
     /// @param authorities see [StoreAuthorities]
@@ -88,6 +89,7 @@ final class S3ObjectStore implements ObjectStore {
             Duration timeout) {
         this.bucket = bucket;
         this.root = root;
+        this.endpoint = endpoint;
         UrlConnectionHttpClient.Builder http =
                 UrlConnectionHttpClient.builder()
                         .connectionTimeout(CONNECT_TIMEOUT)
@@ -401,14 +403,14 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     private IOException failure(String action, String key, Exception cause) {
-        String message = "cannot " + action + " " + this + key + ": " + cause.getMessage();
+        String message = "cannot " + action + " " + url(key) + ": " + cause.getMessage();
         if (cause instanceof software.amazon.awssdk.services.s3.model.NoSuchBucketException) {
             return new NoSuchBucketException(message);
         }
         if (Throwables.getCausalChain(cause).stream().anyMatch(S3ObjectStore::isUnknownAuthority)) {
             return new IOException(
-                    "cannot %s %s%s: its certificate is not from a trusted authority; pass that authority's certificate with --ca-file to `kvasir backup setup` or `rebuild`, and elsewhere with the location's option ca-file"
-                            .formatted(action, this, key),
+                    "cannot %s %s: its certificate is not from a trusted authority; pass that authority's certificate with --ca-file to `kvasir backup setup` or `rebuild`, and elsewhere with the location's option ca-file"
+                            .formatted(action, url(key)),
                     cause);
         }
         return cause instanceof S3Exception s3 && s3.statusCode() == 403
@@ -430,8 +432,13 @@ final class S3ObjectStore implements ObjectStore {
         client.close();
     }
 
+    private String url(String key) {
+        return "s3://" + bucket + "/" + root + key;
+    }
+
+    /// The location. It includes the endpoint, because any store can have a bucket of this name.
     @Override
     public String toString() {
-        return "s3://" + bucket + "/" + root;
+        return url("") + endpoint.map(url -> "?endpoint=" + url).orElse("");
     }
 }

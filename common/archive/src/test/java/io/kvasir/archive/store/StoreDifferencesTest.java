@@ -56,6 +56,14 @@ class StoreDifferencesTest {
     }
 
     @Test
+    void aBucketOfTheSameNameInAnotherStoreIsAnotherLocation() throws IOException {
+        try (ScriptedBucket other = new ScriptedBucket();
+                ObjectStore namesake = other.store()) {
+            assertThat(namesake.toString()).isNotEqualTo(store.toString());
+        }
+    }
+
+    @Test
     void deniedObjectIsMissingOnlyIfAListingLacksIt() throws IOException {
         store.put("present", new byte[1]);
 
