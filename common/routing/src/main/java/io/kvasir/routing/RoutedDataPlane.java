@@ -244,6 +244,8 @@ final class RoutedDataPlane implements DataPlane {
                         global.get().keyspace(),
                         GlobalKey.keyspaceRange(order.table().keyspace()),
                         strong ? Optional.empty() : execution.touched(session));
+        // A stalled index must not hold the memory that was reserved for the response.
+        scan.options().allowance().release(0);
         return barriers.pass(barrier, deadline).thenCompose(passed -> read.apply(scan.strong()));
     }
 
