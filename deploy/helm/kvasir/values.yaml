@@ -194,7 +194,7 @@ networkPolicy:
 allowRemovingAuthentication: false
 
 # Only for tools that apply `helm template`: whether the release's workloads have the selector that keeps an open release from being
-# secured at once. Set it if the API server rejects a change of the security values: README.md.
+# secured at once. An open release needs `insecure` instead. README.md says when to set it.
 upgradeGuard: null
 
 # Makes the API server reject a `kubectl scale`, `kubectl rollout restart` or `helm rollback` that could cost a quorum. Requires

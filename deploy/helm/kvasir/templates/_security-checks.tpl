@@ -17,14 +17,18 @@ values resets them, so a missing value is not taken as a request.
   {{- /* The last of the steps that secure a release follows those for TLS, and names its users. */}}
   {{- $isConfigSet := kindIs "bool" $.Values.clusterConfig }}
   {{- $hadTls := toJson $router.args | regexMatch "--tls=(prefer|require).*--client-tls=(accept|require)" }}
-  {{- $isLastStep := and (toJson $router.env | contains "KVASIR_INSECURE") $hadTls (or $hadConfig $isConfigSet $security.users) }}
+  {{- $isLastStep := and (toJson $router.env | contains "KVASIR_INSECURE") $hadTls (or $isConfigSet $security.users) }}
   {{- if not (or $wasSecured $isLastStep $.Values.insecure) }}
     {{- fail "The running release does not require TLS and users on all ports, and requiring them at once would lock its servers and clients out. Upgrade it with insecure=true. Then secure it in the steps that the chart's README lists." }}
   {{- end }}
 
   {{- $generated := print $.Release.Name "-generated-" }}
   {{- range .spec.template.spec.volumes }}
-    {{- if and (eq .name "tls") $security.router }}
+    {{- if and (eq .name "keys") $security.localKey (not (or $isConfigSet $.Values.routers.credentialsSecret)) }}
+      {{- if ne (first .projected.sources).secret.name $security.localKey }}
+        {{- fail (printf "The routers would reject the keys of routers.credentialsSecret. %s, or set clusterConfig=true to drop those keys." $keep) }}
+      {{- end }}
+    {{- else if and (eq .name "tls") $security.router }}
       {{- $authority := (first .projected.sources).secret.name }}
       {{- if and $security.generates (ne (last .projected.sources).secret.name $security.router) }}
         {{- fail (printf "The release would get generated certificates, which neither its servers nor its clients trust. %s: tls.certManager, or tls.memberSecret and tls.routerSecret." $keep) }}

@@ -27,6 +27,9 @@ not have them, and YAML reads an unquoted `off` as false. The result is cached, 
 {{- $guarded := not (or .Values.insecure (and $own $mode (or $users.secret $isConfigSet))) }}
 {{- if kindIs "bool" .Values.upgradeGuard }}
   {{- $guarded = .Values.upgradeGuard }}
+  {{- if not (or $guarded .Values.insecure $mode) }}
+    {{- fail "upgradeGuard=false needs tls.mode. An open release needs insecure=true instead, or its servers and clients are locked out." }}
+  {{- end }}
 {{- end }}
 {{- if .Release.IsUpgrade }}
   {{- range $part, $kind := dict "control-plane" "StatefulSet" "node" "StatefulSet" "router" "Deployment" }}

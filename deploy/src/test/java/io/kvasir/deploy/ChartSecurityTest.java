@@ -149,10 +149,16 @@ class ChartSecurityTest {
         assertThat(workloads(render(values + TRIGGER_WITH_KEY)))
                 .hasSize(4)
                 .allMatch(each -> each.at("/spec/selector").has("matchExpressions"));
-        for (String without : List.of("insecure: true, ", "upgradeGuard: false, ")) {
-            assertThat(workloads(render(without + values)))
-                    .noneMatch(each -> each.at("/spec/selector").has("matchExpressions"));
-        }
+        assertThat(workloads(render("insecure: true, " + values)))
+                .noneMatch(each -> each.at("/spec/selector").has("matchExpressions"));
+    }
+
+    @Test
+    void theGuardIsLiftedOnlyWithAnExplicitTlsMode() throws IOException {
+        assertThatThrownBy(() -> render("upgradeGuard: false"))
+                .hasMessageContaining("insecure=true instead");
+        assertThat(workloads(render("upgradeGuard: false, tls: {mode: require}")))
+                .noneMatch(each -> each.at("/spec/selector").has("matchExpressions"));
     }
 
     @ParameterizedTest

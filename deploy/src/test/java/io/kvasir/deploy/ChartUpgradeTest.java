@@ -171,6 +171,18 @@ class ChartUpgradeTest {
     }
 
     @Test
+    void anUpgradeWithoutItsValuesLocksNoClientOut() throws IOException {
+        install("routers: {credentialsSecret: keys}");
+        assertRejected(five(""), "keys of routers.credentialsSecret");
+        assertAccepted(five("routers: {credentialsSecret: keys}"));
+        assertAccepted(five("clusterConfig: true"));
+
+        install("insecure: true, clusterConfig: true, tls: {mode: require, clientMode: accept}");
+        assertRejected(five(""), "Upgrade it with insecure=true");
+        assertAccepted(five("clusterConfig: true"));
+    }
+
+    @Test
     void insecureAloneTakesNothingFromADefaultRelease() throws IOException {
         assertAccepted(five("insecure: true"));
         assertRejected(five("insecure: true, clusterConfig: false"), "cannot be dropped");

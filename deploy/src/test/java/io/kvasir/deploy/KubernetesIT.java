@@ -199,7 +199,7 @@ class KubernetesIT {
         trigger += ",triggers.t.credentialsSecret=t";
         assertThat(apply(trigger).fails()).contains("see-values-insecure");
         assertThat(kubernetes.get(workloads, ".items[*].metadata.generation")).isEqualTo("1 1 1 1");
-        apply(trigger + ",upgradeGuard=false").succeeds();
+        apply(trigger + ",upgradeGuard=false,tls.mode=require").succeeds();
     }
 
     @Test
