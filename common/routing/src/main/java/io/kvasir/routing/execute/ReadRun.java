@@ -14,7 +14,6 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.routing.execute.call.Attempt;
 import io.kvasir.routing.execute.call.AttemptTimeouts;
-import io.kvasir.routing.limit.Allowance;
 import io.kvasir.routing.limit.PartAllowance;
 import io.kvasir.routing.request.Consistency;
 import io.kvasir.routing.request.ReadOptions;
