@@ -55,7 +55,10 @@ class IdleTablesTest {
     private final SimulatedNodes nodes =
             new SimulatedNodes(
                     simulation,
-                    SimulatedNodes.ROUGH.withAppendShares(0, 0, 0),
+                    // A reordered append is rejected, and a sweep then repeats it seconds later.
+                    SimulatedNodes.ROUGH
+                            .withAppendShares(0, 0, 0)
+                            .withSubmitDelayMax(Duration.ZERO),
                     true,
                     _ -> new ProposerClock(simulation::nanoTime, this::nowMs, this::ttlSeconds),
                     "a",
@@ -214,7 +217,8 @@ class IdleTablesTest {
 
     private void elect(String name) {
         nodes.settle();
-        assertThat(nodes.elect(SimulatedNodes.PARTITION, name)).isTrue();
+        // It cannot win while an entry of a sweep has reached only the others.
+        await(() -> nodes.elect(SimulatedNodes.PARTITION, name));
         nodes.settle();
     }
 
