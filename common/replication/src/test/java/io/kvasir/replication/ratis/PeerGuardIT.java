@@ -187,7 +187,14 @@ final class PeerGuardIT {
                     to(cluster, "nobody").toBuilder()
                             .setRequestorId(RatisNames.peer(cluster.leader().id).toByteString())
                             .build();
-            var request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(term);
+            // A request without entries would be a commit notice, which gets no response. The
+            // follower's log lacks the previous entry, so it does not store this one.
+            var request =
+                    AppendEntriesRequestProto.newBuilder()
+                            .setLeaderTerm(term)
+                            .setPreviousLog(
+                                    TermIndexProto.newBuilder().setTerm(term).setIndex(1000))
+                            .addEntries(LogEntryProto.newBuilder().setTerm(term).setIndex(1001));
             var gone = request.setServerRequest(fromLeader).build();
             var meant =
                     request.setServerRequest(
