@@ -257,10 +257,13 @@ class TlsClusterIT {
                                         problem.getVerdict() == HealthReport.Verdict.HEALTHY)
                                 .extracting(HealthProblem::getCode)
                                 .containsOnly(
-                                        "users-differ",
-                                        "settings-differ",
-                                        "certificate-expiring",
-                                        "insecure");
+                                        "users-differ", "settings-differ", "certificate-expiring");
+                        assertThat(client.admin().health().getProblemsList())
+                                .filteredOn(problem -> problem.getCode().equals("insecure"))
+                                .extracting(HealthProblem::getReason)
+                                .singleElement()
+                                .asString()
+                                .contains("odd (", "client-tls: require");
                         assertThat(expectedRouters(channel)).contains("odd");
                     });
         }
