@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kvasir.access.user.UsersDocument;
 import io.kvasir.cli.Kvasir;
@@ -269,7 +270,7 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
         // The router's text names tables.
         logIn(survivor, "clerk", clerkKey);
         see("#problems", "the cluster reports no-leader", String.join(", ", lost));
-        assertThat(document("cluster")).doesNotContain("without a leader");
+        assertThat(fetch("cluster").path("text").asText()).doesNotContain("without a leader");
     }
 
     private void seeLost(String list, String survivor, List<String> lost) {
@@ -463,19 +464,21 @@ class ConsoleOnMachinesBrowserIT extends ConsoleDriver {
         return document(name);
     }
 
-    /// The console responds with 503 during an election, and its pages then ask again.
-    private String document(String name) {
-        String script =
+    private JsonNode fetch(String name) throws Exception {
+        return browser.evaluate(
                 "fetch(location.origin + '/console/api/"
                         + name
-                        + "').then(async (response) => ({status: response.status, text: await response.text()}))";
+                        + "').then(async (response) => ({status: response.status, text: await response.text()}))");
+    }
+
+    /// The console responds with 503 during an election, and its pages then ask again.
+    private String document(String name) {
+
         return Awaitility.await()
                 .atMost(LoopbackMachine.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
-                .until(
-                        () -> browser.evaluate(script),
-                        response -> response.path("status").asInt() != 503)
+                .until(() -> fetch(name), response -> response.path("status").asInt() != 503)
                 .path("text")
                 .asText();
     }
