@@ -18,6 +18,7 @@ import io.kvasir.bench.compare.TablesBenchmark;
 import io.kvasir.bench.compare.TtlCommand;
 import io.kvasir.bench.compare.VectorBenchmark;
 import io.kvasir.bench.cost.CostCommand;
+import io.kvasir.bench.counts.CountsCommand;
 import picocli.CommandLine.Command;
 
 /// The `kvasir bench` command, which groups the benchmark subcommands.
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             LatencyCommand.class,
             CompareCommand.class,
+            CountsCommand.class,
             RunCommand.class,
             GrowthCommand.class,
             TablesBenchmark.class,

@@ -153,7 +153,7 @@ public final class OverloadCommand implements Callable<Integer> {
                 screen.err()::println);
     }
 
-    static void require(String option, int value, int max) {
+    public static void require(String option, int value, int max) {
         if (value < 1 || value > max) {
             throw new InvalidArgumentException(
                     option + " is " + value + "; it must be 1 to " + max);

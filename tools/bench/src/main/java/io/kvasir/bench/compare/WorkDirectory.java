@@ -23,7 +23,8 @@ public final class WorkDirectory {
     /// @param path the directory
     /// @param stop stops the servers; does nothing if none is running
     /// @param checkRunning see [ServerWatchdog]
-    void during(Path path, Runnable stop, Runnable checkRunning, Work work) throws Exception {
+    public void during(Path path, Runnable stop, Runnable checkRunning, Work work)
+            throws Exception {
         Thread ending = Thread.ofPlatform().name("bench-stop").unstarted(() -> clear(path, stop));
         Runtime.getRuntime().addShutdownHook(ending);
         try {
@@ -48,13 +49,13 @@ public final class WorkDirectory {
         }
     }
 
-    interface Work {
+    public interface Work {
         void run() throws Exception;
     }
 
     /// Returns a dedicated directory under `--dir`, or a temporary one. It is created on first
     /// write, so a rejected command leaves nothing behind.
-    Path path(String name) {
+    public Path path(String name) {
         return directory == null
                 ? Path.of(System.getProperty("java.io.tmpdir"), name + "-" + UUID.randomUUID())
                         .toAbsolutePath()

@@ -40,6 +40,7 @@ public final class KvasirServers {
     private final Path directory;
     private final LoopbackPorts ports;
     private final Variant variant;
+    private final int count;
     private volatile @Nullable LocalCluster cluster;
     private boolean hasDelays;
     private volatile @Nullable Delays delays;
@@ -54,6 +55,12 @@ public final class KvasirServers {
     private Optional<Credentials> user = Optional.empty();
 
     public KvasirServers(Path directory, LoopbackPorts ports, Variant variant) {
+        this(directory, ports, variant, SERVERS);
+    }
+
+    /// @param count the number of machines, or of nodes and control planes
+    public KvasirServers(Path directory, LoopbackPorts ports, Variant variant, int count) {
+        this.count = count;
         this.directory = directory;
         this.ports = ports;
         this.variant = variant;
@@ -85,9 +92,9 @@ public final class KvasirServers {
         if (cluster == null) {
             cluster =
                     variant.machines()
-                            ? Machines.create(directory, SERVERS, ports)
+                            ? Machines.create(directory, count, ports)
                             : LocalCluster.create(
-                                    directory, LocalLayout.of(SERVERS, SERVERS, 1), ports);
+                                    directory, LocalLayout.of(count, count, 1), ports);
             for (ServerProcess control : cluster.servers(Role.CONTROL_PLANE)) {
                 // Otherwise all partitions would split under the benchmark's load.
                 control.change("automatic-split", "false");
@@ -220,7 +227,7 @@ public final class KvasirServers {
     }
 
     /// Like [#client], with TLS and credentials if these servers require them.
-    KvasirClient.Builder clientFor(List<String> endpoints) {
+    public KvasirClient.Builder clientFor(List<String> endpoints) {
         KvasirClient.Builder client = client(endpoints);
         if (user.isPresent() && routers().containsAll(endpoints)) {
             client = client.credentials(user.get().accessKeyId(), user.get().secret());
