@@ -25,7 +25,8 @@ public final class ManagedCodec {
                                 state.retainedUntil().map(Instant::toEpochMilli).orElse(0L))
                         .setRulesVersion(state.rulesVersion())
                         .setRulesPending(state.rulesPending())
-                        .setDeclinesRecovery(state.declinesRecovery());
+                        .setDeclinesRecovery(state.declinesRecovery())
+                        .addAllBulkUpdates(state.bulkUpdates());
         state.recovery()
                 .ifPresent(recovery ->
                         wire.getRecoveryBuilder()
@@ -88,7 +89,8 @@ public final class ManagedCodec {
                         .map(Instant::ofEpochMilli),
                 wire.getRulesVersion(),
                 wire.getRulesPending(),
-                wire.getDeclinesRecovery());
+                wire.getDeclinesRecovery(),
+                wire.getBulkUpdatesList());
     }
 
     private static Recovery fromWire(io.kvasir.proto.v1.ManagedState.Recovery wire) {

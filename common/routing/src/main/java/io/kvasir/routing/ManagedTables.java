@@ -125,6 +125,19 @@ public final class ManagedTables {
         return send(change(table).setReleaseHold(backupId), caller);
     }
 
+    /// Lets a bulk update write. Fails with PRECONDITION_FAILED if the table's rules have changed
+    /// since `table` was read.
+    public Table openBulkUpdate(Table table, String id, Caller caller) {
+        ManagedChange.Builder change = change(table);
+        change.getOpenBulkUpdateBuilder().setId(id).setRulesVersion(table.managed().rulesVersion());
+        return send(change, caller);
+    }
+
+    /// Makes the partitions reject a bulk update's writes, and delete its marks.
+    public Table closeBulkUpdate(Table table, String id, Caller caller) {
+        return send(change(table).setCloseBulkUpdate(id), caller);
+    }
+
     /// Deletes a table, even if it is replicated.
     public Table delete(Table table, Caller caller) {
         return send(change(table).setDelete(true), caller);

@@ -164,6 +164,7 @@ final class RecoveredTable {
             table.setState(TableState.DELETING);
             managed.setRetainedUntilMs(now.plus(DELETED_RETENTION).toEpochMilli());
         }
+        managed.clearBulkUpdates().addAllBulkUpdates(rules.getBulkUpdatesList());
         if (!rules.getLog().getOldImages()) {
             managed.clearBackupHolds();
         }

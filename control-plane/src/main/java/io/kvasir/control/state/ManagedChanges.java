@@ -1,5 +1,6 @@
 package io.kvasir.control.state;
 
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 /// thrown as `InvalidArgumentException` or `RequestFailedException`.
 public final class ManagedChanges {
     static final int BACKUP_HOLDS_MAX = 50;
+
+    /// Twice the number of bulk jobs that can be in progress.
+    private static final int BULK_UPDATES_MAX = 100;
 
     /// Routers consume the times within seconds, and use the current time for a missing one.
     private static final int SETTING_TIMES_MAX = 100;
@@ -70,9 +74,14 @@ public final class ManagedChanges {
                     with(
                             entry,
                             now.withBackupHolds(
-                                    now.backupHolds().stream()
-                                            .filter(id -> !id.equals(change.getReleaseHold()))
-                                            .toList()));
+                                    without(now.backupHolds(), change.getReleaseHold())));
+            case OPEN_BULK_UPDATE ->
+                    with(entry, updating(state.level(), table, change.getOpenBulkUpdate()));
+            case CLOSE_BULK_UPDATE ->
+                    with(
+                            entry,
+                            now.withBulkUpdates(
+                                    without(now.bulkUpdates(), change.getCloseBulkUpdate())));
             case FINISH_FILL -> with(entry, now.withFill(""));
             case REPLICATION ->
                     with(entry, replicated(table, ManagedCodec.fromWire(change.getReplication())));
@@ -195,6 +204,39 @@ public final class ManagedChanges {
                             + " backups in progress, which is the limit");
         }
         return table.managed().withBackupHolds(holds);
+    }
+
+    private static List<String> without(List<String> ids, String id) {
+        return ids.stream().filter(each -> !each.equals(id)).toList();
+    }
+
+    /// The version keeps a delayed request from listing a job again whose marks are already
+    /// deleted.
+    private static ManagedState updating(
+            Level level, Table table, ManagedChange.OpenBulkUpdate job) {
+        ManagedState now = table.managed();
+        if (now.bulkUpdates().contains(job.getId())) {
+            return now;
+        }
+        if (!level.has(Level.BULK_UPDATES)) {
+            throw new RequestFailedException(
+                    ErrorCode.UNSUPPORTED,
+                    "a bulk update needs cluster level " + Level.BULK_UPDATES);
+        }
+        requireFilled(table);
+        if (now.rulesVersion() != job.getRulesVersion()) {
+            throw new RequestFailedException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "Table " + table.name() + " was changed concurrently; try again");
+        }
+        if (now.bulkUpdates().size() >= BULK_UPDATES_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "Table %s has %d bulk updates in progress, which is the limit"
+                            .formatted(table.name(), BULK_UPDATES_MAX));
+        }
+        return now.withBulkUpdates(
+                Stream.concat(now.bulkUpdates().stream(), Stream.of(job.getId())).toList());
     }
 
     private static ManagedState replicated(Table table, Replication wanted) {

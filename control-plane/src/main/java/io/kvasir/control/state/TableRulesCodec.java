@@ -60,7 +60,10 @@ public final class TableRulesCodec {
 
     /// The rules that follow from the managed state.
     static TableRules managed(ManagedState state) {
-        TableRules.Builder rules = TableRules.newBuilder().setWriteMode(writeMode(state));
+        TableRules.Builder rules =
+                TableRules.newBuilder()
+                        .setWriteMode(writeMode(state))
+                        .addAllBulkUpdates(state.bulkUpdates());
         boolean isHeld = !state.backupHolds().isEmpty();
         if (isHeld || state.recovery().isPresent() || state.isReplicated()) {
             Duration retention = state.isReplicated() ? REGION_LOG_RETENTION : BACKUP_LOG_RETENTION;

@@ -107,6 +107,20 @@ class ManagedChangesTest {
     }
 
     @Test
+    void delayedRequestDoesNotListAnEndedBulkUpdateAgain() {
+        create(ManagedState.NONE);
+        String open = "open_bulk_update{id:'a' rules_version:0}";
+        assertThat(change(open)).isEmpty();
+        assertThat(change(open)).as("a retry").isEmpty();
+        assertThat(rules().getBulkUpdatesList()).containsExactly("a");
+
+        change("close_bulk_update:'a'");
+        assertThat(change(open)).contains(ErrorCode.PRECONDITION_FAILED);
+        assertThat(rules().getBulkUpdatesList()).isEmpty();
+        assertThat(rules().getVersion()).isEqualTo(2);
+    }
+
+    @Test
     void holdsRecordOldImagesAndPreventDeletion() {
         create(ManagedState.NONE);
         List.of("hold:'a'", "hold:'a'", "hold:'b'", "release_hold:'a'").forEach(this::change);

@@ -11,25 +11,40 @@ import io.kvasir.proto.internal.v1.WriteMode;
 import java.util.List;
 import java.util.Optional;
 
-/// The rules of a table for backups, imports and global tables.
+/// The rules of a table for backups, imports, bulk updates and global tables.
 ///
 /// @param log empty if the table has no change log
 /// @param region empty unless the table is a multi-active global table
-public record BulkRules(Optional<LogRule> log, Optional<RegionRule> region, WriteMode writeMode) {
+/// @param updates the ids of the bulk updates that may write
+public record BulkRules(
+        Optional<LogRule> log,
+        Optional<RegionRule> region,
+        WriteMode writeMode,
+        List<String> updates) {
     public static final BulkRules NONE =
             new BulkRules(Optional.empty(), Optional.empty(), WriteMode.WRITE_MODE_OPEN);
+
+    public BulkRules {
+        updates = List.copyOf(updates);
+    }
+
+    /// Creates the rules of a table without bulk updates.
+    public BulkRules(Optional<LogRule> log, Optional<RegionRule> region, WriteMode writeMode) {
+        this(log, region, writeMode, List.of());
+    }
 
     static BulkRules fromWire(io.kvasir.proto.internal.v1.TableRules wire) {
         return new BulkRules(
                 wire.hasLog() ? Optional.of(wire.getLog()) : Optional.empty(),
                 wire.hasRegion() ? Optional.of(wire.getRegion()) : Optional.empty(),
-                wire.getWriteMode());
+                wire.getWriteMode(),
+                wire.getBulkUpdatesList());
     }
 
     void addTo(io.kvasir.proto.internal.v1.TableRules.Builder wire) {
         log.ifPresent(wire::setLog);
         region.ifPresent(wire::setRegion);
-        wire.setWriteMode(writeMode);
+        wire.setWriteMode(writeMode).addAllBulkUpdates(updates);
     }
 
     /// Returns the position of the first change record that the log needs, if there is a log.
@@ -40,7 +55,10 @@ public record BulkRules(Optional<LogRule> log, Optional<RegionRule> region, Writ
     /// Returns these rules with a log that has every change after `version`.
     public BulkRules loggedSince(long version) {
         return new BulkRules(
-                log.map(rule -> rule.toBuilder().setSince(version).build()), region, writeMode);
+                log.map(rule -> rule.toBuilder().setSince(version).build()),
+                region,
+                writeMode,
+                updates);
     }
 
     public Markers markers() {
@@ -55,7 +73,8 @@ public record BulkRules(Optional<LogRule> log, Optional<RegionRule> region, Writ
                                 ? rule.toBuilder().clearMarkers().build()
                                 : rule.toBuilder().setMarkers(markers.toWire()).build()),
                 region,
-                writeMode);
+                writeMode,
+                updates);
     }
 
     /// Applies these rules to a partition, or to the two that a merge joins. The log is complete

@@ -10,7 +10,7 @@ import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.pacing.BackgroundPacer.Priority;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
-import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.partition.bulk.Obsolescence;
 import io.kvasir.node.proposer.DeletionBatches;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
@@ -23,23 +23,28 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A sweeper that has leaders delete the obsolete tombstones of global tables. Blocks on disk I/O.
+/// A sweeper that has leaders delete one kind of records once their table's rules no longer need
+/// them: tombstones, or the marks of bulk updates. Blocks on disk I/O.
 final class BulkSweeps {
-    private static final int TOMBSTONES_PER_BATCH_MAX = 10_000;
+    private static final int RECORDS_PER_BATCH_MAX = 10_000;
     private static final int BATCHES_PER_SWEEP_MAX = 32;
 
-    private static final SweepTrigger TRIGGER = SweepTrigger.onRules();
+    private final SweepTrigger trigger = SweepTrigger.onRules();
 
     private final Map<PartitionId, Map<KeyspaceId, Pass>> passes = new ConcurrentHashMap<>();
 
+    private final Space space;
+    private final Obsolescence records;
     private final BackgroundPacer pacer;
 
-    /// One pass over a table's tombstones. Another follows when its rules or the partition change.
+    /// One pass over a table's records. Another follows when its rules or the partition change.
     ///
     /// @param rest the store keys that remain; null if the pass is complete
     private record Pass(Epoch epoch, long rulesVersion, @Nullable KeyRange rest) {}
 
-    BulkSweeps(BackgroundPacer pacer) {
+    BulkSweeps(Space space, Obsolescence records, BackgroundPacer pacer) {
+        this.space = space;
+        this.records = records;
         this.pacer = pacer;
     }
 
@@ -48,7 +53,7 @@ final class BulkSweeps {
     }
 
     void sweep(Replica leader) {
-        leader.dueTables(TRIGGER)
+        leader.dueTables(trigger)
                 .runDue(
                         DueQueue.NOW,
                         table -> sweep(leader, table) ? DueQueue.NEVER : DueQueue.NOW);
@@ -68,15 +73,15 @@ final class BulkSweeps {
         if (pass == null
                 || !pass.epoch.equals(state.epoch())
                 || (pass.rest == null && pass.rulesVersion != rules.version())) {
-            pass = new Pass(state.epoch(), rules.version(), Space.TOMBSTONE.range(owned));
+            pass = new Pass(state.epoch(), rules.version(), space.range(owned));
         }
-        KeyRange rest = sweepTombstones(leader, pass.rest);
+        KeyRange rest = sweepRecords(leader, pass.rest);
         known.put(table, new Pass(pass.epoch, pass.rulesVersion, rest));
         return rest == null && pass.rulesVersion == rules.version();
     }
 
     /// @return the store keys that remain, or null
-    private @Nullable KeyRange sweepTombstones(Replica leader, @Nullable KeyRange from) {
+    private @Nullable KeyRange sweepRecords(Replica leader, @Nullable KeyRange from) {
         BackgroundPacer.Task task = pacer.begin(Priority.NORMAL);
         KeyRange rest = from;
         for (int batch = 0;
@@ -91,22 +96,19 @@ final class BulkSweeps {
                             Tier.DISK,
                             (key, value) -> {
                                 seen.add(key);
-                                if (Tombstones.isObsolete(leader.state().tables(), key, value)) {
+                                if (records.isObsolete(leader.state().tables(), key, value)) {
                                     obsolete.add(key);
                                 }
-                                return seen.size() < TOMBSTONES_PER_BATCH_MAX;
+                                return seen.size() < RECORDS_PER_BATCH_MAX;
                             });
             for (List<Bytes> keys : DeletionBatches.of(obsolete)) {
                 if (!DeletionBatches.isDone(
                         leader.proposer()
-                                .submit((state, _, view) -> Tombstones.sweep(state, keys, view)))) {
+                                .submit((state, _, view) -> records.sweep(state, keys, view)))) {
                     return rest;
                 }
             }
-            rest =
-                    seen.size() < TOMBSTONES_PER_BATCH_MAX
-                            ? null
-                            : rest.behind(seen.getLast(), false);
+            rest = seen.size() < RECORDS_PER_BATCH_MAX ? null : rest.behind(seen.getLast(), false);
         }
         return rest;
     }

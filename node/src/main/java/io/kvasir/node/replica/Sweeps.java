@@ -2,10 +2,13 @@ package io.kvasir.node.replica;
 
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.pacing.BackgroundPacer;
+import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.partition.bulk.UpdateMarks;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.ProposerClock;
 import io.kvasir.node.store.Compactor;
 import io.kvasir.node.store.CorruptionException;
+import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreClosedException;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +32,7 @@ public final class Sweeps {
     private final TtlSweeps ttlSweeps;
     private final ChangeSweeps changeSweeps = new ChangeSweeps();
     private final StraySweeps straySweeps;
-    private final BulkSweeps bulkSweeps;
+    private final List<BulkSweeps> bulkSweeps;
     private final CountSweeps countSweeps;
 
     /// @param running a live view of the running replicas
@@ -44,7 +47,10 @@ public final class Sweeps {
         this.pacer = pacer;
         this.tokenSweeps = new TokenSweeps(clock.nanos(), pacer);
         this.straySweeps = new StraySweeps(pacer);
-        this.bulkSweeps = new BulkSweeps(pacer);
+        this.bulkSweeps =
+                List.of(
+                        new BulkSweeps(Space.TOMBSTONE, Tombstones::isObsolete, pacer),
+                        new BulkSweeps(Space.UPDATE_MARK, UpdateMarks::isObsolete, pacer));
         this.ttlSweeps = new TtlSweeps(expiry, pacer);
         this.countSweeps = new CountSweeps(clock.nanos(), pacer);
     }
@@ -58,7 +64,7 @@ public final class Sweeps {
         tokenSweeps.forget(partition);
         changeSweeps.forget(partition);
         straySweeps.forget(partition);
-        bulkSweeps.forget(partition);
+        bulkSweeps.forEach(each -> each.forget(partition));
         ttlSweeps.forget(partition);
     }
 
@@ -117,8 +123,8 @@ public final class Sweeps {
         }
     }
 
-    /// Deletes obsolete rules and tombstones, and ends the retention of changes. Blocks on disk
-    /// I/O.
+    /// Deletes obsolete rules, tombstones and marks, and ends the retention of changes. Blocks on
+    /// disk I/O.
     public void sweepRetention() {
 
         sweep(replica -> replica.leadership().ready(), ForeignTableSweeps::sweep);
@@ -127,7 +133,7 @@ public final class Sweeps {
         sweep(
                 replica -> replica.leadership().ready(),
                 replica -> RetentionTrims.sweep(replica, nowMs));
-        sweep(replica -> replica.leadership().ready(), bulkSweeps::sweep);
+        bulkSweeps.forEach(each -> sweep(replica -> replica.leadership().ready(), each::sweep));
     }
 
     /// Deletes the change records that nothing retains. Blocks on disk I/O; single-threaded.

@@ -3,6 +3,7 @@ package io.kvasir.node.service;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundUpdate;
+import io.kvasir.model.table.managed.BulkBatch;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
 import io.kvasir.node.partition.command.WriteCommand.RequestToken;
@@ -36,7 +37,8 @@ public final class CommandDecoder {
                     case UPDATE ->
                             new Change.Update(
                                     update(wire.getUpdate()),
-                                    ItemCodec.fromWire(wire.getUpdate().getKey()));
+                                    ItemCodec.fromWire(wire.getUpdate().getKey()),
+                                    batch(wire.getUpdate()));
                     case DELETE -> new Change.Delete();
                     case WRITE_NOT_SET ->
                             throw new InvalidArgumentException(
@@ -61,6 +63,14 @@ public final class CommandDecoder {
         return update.hasExpression()
                 ? expressions.update(update.getExpression())
                 : BoundUpdate.NONE;
+    }
+
+    private static Optional<BulkBatch> batch(Update update) {
+        return update.hasBulkBatch()
+                ? Optional.of(
+                        new BulkBatch(
+                                update.getBulkBatch().getJob(), update.getBulkBatch().getNumber()))
+                : Optional.empty();
     }
 
     private static Change put(Put put) {

@@ -27,7 +27,9 @@ public enum Space {
     /// Markers at the first global key of each partition that keeps counts.
     COUNTED(0x81),
     /// The stamps of deleted items of global tables, by global key.
-    TOMBSTONE(0x90);
+    TOMBSTONE(0x90),
+    /// The marks that bulk updates leave on the items that they have evaluated, by global key.
+    UPDATE_MARK(0xB0);
 
     private final byte prefix;
 

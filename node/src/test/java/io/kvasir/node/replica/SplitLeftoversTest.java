@@ -18,6 +18,7 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
+import io.kvasir.node.partition.bulk.Tombstones;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.partition.log.Entry;
@@ -511,7 +512,7 @@ class SplitLeftoversTest {
             create(new KeyspaceId(i));
         }
         ChangeSweeps consumed = new ChangeSweeps();
-        BulkSweeps tombstones = new BulkSweeps(pacer);
+        BulkSweeps tombstones = new BulkSweeps(Space.TOMBSTONE, Tombstones::isObsolete, pacer);
         LongUnaryOperator readsAfterHours =
                 hours -> {
                     reads = 0;

@@ -42,6 +42,10 @@ public record Level(int value) implements Comparable<Level> {
     /// The operations of a write request can have deadlines of their own.
     public static final Level WRITE_DEADLINES = REVERTED_DISKS;
 
+    /// Table rules list the running bulk updates, which mark their items. Bulk jobs can use
+    /// indexes.
+    public static final Level BULK_UPDATES = REVERTED_DISKS;
+
     /// The level of the previous release. Below it, a cluster opens its data and repairs its
     /// replicas, but evaluates no request. So only replays need to check for a level up to this
     /// one. After a release, raise it to that release's level, and delete the checks up to there.

@@ -57,6 +57,7 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
 
         Idempotency repeat() {
             return write.operation().getClientRequestToken().isEmpty()
+                            && !write.operation().getUpdate().hasBulkBatch()
                     ? Idempotency.UNSAFE
                     : Idempotency.SAFE;
         }

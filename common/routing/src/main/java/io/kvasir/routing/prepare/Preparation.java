@@ -12,6 +12,7 @@ import io.kvasir.model.table.IndexValues;
 import io.kvasir.model.table.IndexValues.Source;
 import io.kvasir.model.table.ItemKeys;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.managed.BulkBatch;
 import io.kvasir.proto.ExpressionCache;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.Delete;
@@ -143,6 +144,10 @@ public final class Preparation {
         bindCondition(table, options, substitutions);
         substitutions.requireAllUsed();
         update.setKey(ItemCodec.toWire(request.key()));
+        if (request.batch().isPresent()) {
+            BulkBatch batch = request.batch().get();
+            update.getBulkBatchBuilder().setJob(batch.job()).setNumber(batch.number());
+        }
         return new KeyWrite(key, operation(table, key, options).setUpdate(update).build());
     }
 

@@ -12,7 +12,6 @@ import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,15 +76,7 @@ public final class Tombstones {
     /// @param view the store as it will be once all earlier mutations are applied
     public static List<Mutation> sweep(
             PartitionState state, List<Bytes> keys, Function<Bytes, @Nullable Bytes> view) {
-        List<Mutation> mutations = new ArrayList<>();
-        for (Bytes key : keys) {
-            // Skip keys outside the range. They belong to a split's child, which may still have to
-            // be seeded from this store.
-            Bytes value = state.range().contains(Space.inner(key)) ? view.apply(key) : null;
-            if (value != null && isObsolete(state.tables(), key, value)) {
-                mutations.add(new Mutation.Delete(key));
-            }
-        }
-        return mutations;
+        Obsolescence tombstones = Tombstones::isObsolete;
+        return tombstones.sweep(state, keys, view);
     }
 }

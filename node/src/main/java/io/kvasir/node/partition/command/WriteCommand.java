@@ -4,6 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.BoundUpdate;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.table.managed.BulkBatch;
 import java.util.List;
 import java.util.Optional;
 
@@ -93,7 +94,12 @@ public record WriteCommand(
         record Put(Bytes attributes, int sizeBytes) implements Change {}
 
         /// @param key the key attributes, in case the update creates the item
-        record Update(BoundUpdate update, Item key) implements Change {}
+        /// @param batch present if a bulk update sends the write
+        record Update(BoundUpdate update, Item key, Optional<BulkBatch> batch) implements Change {
+            public Update(BoundUpdate update, Item key) {
+                this(update, key, Optional.empty());
+            }
+        }
 
         record Delete() implements Change {}
     }

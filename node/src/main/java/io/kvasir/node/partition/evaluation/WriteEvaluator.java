@@ -56,6 +56,9 @@ public final class WriteEvaluator {
 
     /// A stored token record applies regardless of its age, until it is swept.
     public static Evaluation evaluate(WriteCommand command, EvaluationContext context) {
+        if (command.change() instanceof Change.Update update && update.batch().isPresent()) {
+            return BulkUpdateEvaluator.evaluate(command, update.batch().get(), context);
+        }
         if (command.token().isEmpty()) {
             return unlessLocked(command, context);
         }
@@ -109,7 +112,7 @@ public final class WriteEvaluator {
                         + " seconds ago");
     }
 
-    private static Evaluation unlessLocked(WriteCommand command, EvaluationContext context) {
+    static Evaluation unlessLocked(WriteCommand command, EvaluationContext context) {
         LockRecord lock = TransactionEvaluator.lock(command.key(), context);
         return lock == null
                 ? change(command, context)

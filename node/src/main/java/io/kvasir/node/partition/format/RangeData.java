@@ -22,7 +22,8 @@ public enum RangeData {
     TOKEN,
     COUNT,
     COUNTED,
-    TOMBSTONE;
+    TOMBSTONE,
+    UPDATE_MARK;
 
     /// Returns the store key range of this kind, or null if no record can belong to the range
     /// alone.
@@ -39,6 +40,7 @@ public enum RangeData {
             case COUNT -> Space.COUNT.range(range);
             case COUNTED -> Space.COUNTED.range(range);
             case TOMBSTONE -> Space.TOMBSTONE.range(range);
+            case UPDATE_MARK -> Space.UPDATE_MARK.range(range);
         };
     }
 
@@ -52,7 +54,11 @@ public enum RangeData {
     /// are small, and a replica would mistake the deletion of a neighbour's lock for one of its
     /// own.
     public boolean isCopiedAhead() {
-        return this == ITEM || this == LOCAL_INDEX || this == TOKEN || this == TOMBSTONE;
+        return this == ITEM
+                || this == LOCAL_INDEX
+                || this == TOKEN
+                || this == TOMBSTONE
+                || this == UPDATE_MARK;
     }
 
     /// Returns the store key ranges of all data that belongs to a range of global keys.

@@ -154,7 +154,7 @@ final class RocksPartitionStore implements PartitionStore {
 
     /// Uses `keyMayExist`, because `get` throws on a cache miss, which costs more than a read.
     private Lookup cached(Generation generation, Bytes key, ReadOptions options) {
-        if (Space.TOKEN.holds(key) || Space.TXN.holds(key)) {
+        if (Space.TOKEN.holds(key) || Space.TXN.holds(key) || Space.UPDATE_MARK.holds(key)) {
             // Nearly all such records are absent or recent, so one lookup in memory settles it.
             return unlessEmpty(stored(generation, key, options));
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param rulesVersion the first version of the table's rules that reflects this state
 /// @param rulesPending whether some partitions may still lack that version
 /// @param declinesRecovery whether it has opted out of the recovery of `kvasir backup setup`
+/// @param bulkUpdates the ids of the bulk updates that may write
 @RecordBuilder
 public record ManagedState(
         Optional<Recovery> recovery,
@@ -27,7 +28,8 @@ public record ManagedState(
         Optional<Instant> retainedUntil,
         long rulesVersion,
         boolean rulesPending,
-        boolean declinesRecovery)
+        boolean declinesRecovery,
+        List<String> bulkUpdates)
         implements ManagedStateBuilder.With {
     public static final ManagedState NONE =
             new ManagedState(
@@ -40,11 +42,13 @@ public record ManagedState(
                     Optional.empty(),
                     0,
                     false,
-                    false);
+                    false,
+                    List.of());
 
     public ManagedState {
         backupHolds = List.copyOf(backupHolds);
         strongReplicas = List.copyOf(strongReplicas);
+        bulkUpdates = List.copyOf(bulkUpdates);
     }
 
     /// Whether the table is a replica of a multi-active global table.
