@@ -52,7 +52,7 @@ public final class Authenticator {
             case SignedRequest.Read(SignedRequest signed) ->
                     signatures.isEmpty()
                             ? new Authenticated(signed.accessKeyId())
-                            : signatures.get().verify(request, signed, clock.instant());
+                            : signatures.get().verify(request, signed, clock.millis());
         };
     }
 

@@ -14,24 +14,30 @@ import java.util.Map;
 final class CanonicalRequest {
     private CanonicalRequest() {}
 
-    static String of(HttpRequest request, SignedRequest signed, String payloadHash) {
-        StringBuilder canonical = new StringBuilder();
-        canonical.append(request.method()).append('\n');
-        canonical.append(path(request.rawPath())).append('\n');
-        canonical.append(query(request.rawQuery())).append('\n');
-        for (String name : signed.signedHeaders().split(";", -1)) {
-            String lower = name.toLowerCase(Locale.ROOT);
+    /// Writes it to the thread's buffer.
+    static SigningBuffer of(HttpRequest request, SignedRequest signed, Signer signer) {
+        SigningBuffer canonical = SigningBuffer.empty();
+        canonical.add(request.method()).add('\n');
+        canonical.add(path(request.rawPath())).add('\n');
+        canonical.add(request.rawQuery().isEmpty() ? "" : query(request.rawQuery())).add('\n');
+        for (String name : signer.headers) {
             canonical
-                    .append(lower)
-                    .append(':')
-                    .append(trimmed(request.headers().getOrDefault(lower, "")))
-                    .append('\n');
+                    .add(name)
+                    .add(':')
+                    .add(trimmed(request.headers().getOrDefault(name, "")))
+                    .add('\n');
         }
-        canonical.append('\n').append(signed.signedHeaders()).append('\n').append(payloadHash);
-        return canonical.toString();
+        return canonical
+                .add('\n')
+                .add(signed.signedHeaders())
+                .add('\n')
+                .addHashOf(request.body().array());
     }
 
     static Map<String, String> decodedQuery(String rawQuery) {
+        if (rawQuery.isEmpty()) {
+            return Map.of();
+        }
         Map<String, String> parameters = new LinkedHashMap<>();
         for (String[] parameter : parameters(rawQuery)) {
             parameters.putIfAbsent(parameter[0], parameter[1]);
@@ -41,7 +47,7 @@ final class CanonicalRequest {
 
     /// Each segment is encoded once more, as for every service but S3.
     private static String path(String rawPath) {
-        if (rawPath.isEmpty()) {
+        if (rawPath.isEmpty() || rawPath.equals("/")) {
             return "/";
         }
         String[] segments = rawPath.split("/", -1);
@@ -106,6 +112,6 @@ final class CanonicalRequest {
     }
 
     private static String trimmed(String value) {
-        return value.strip().replaceAll(" +", " ");
+        return value.contains("  ") ? value.strip().replaceAll(" +", " ") : value.strip();
     }
 }

@@ -21,6 +21,8 @@ record SignedRequest(
         String date,
         String expiresSeconds,
         boolean presigned) {
+    private static final String NO_DATE =
+            "Authorization header requires existence of either a 'X-Amz-Date' or a 'Date' header. ";
     private static final List<String> QUERY_PARTS =
             List.of(
                     "X-Amz-Algorithm",
@@ -55,45 +57,46 @@ record SignedRequest(
     }
 
     private static Result readHeader(HttpRequest request, String header) {
-        StringBuilder missing = new StringBuilder();
-        String credential = part(header, "Credential=", missing);
-        String signature = part(header, "Signature=", missing);
-        String signedHeaders = part(header, "SignedHeaders=", missing);
+        String credential = part(header, "Credential=");
+        String signature = part(header, "Signature=");
+        String signedHeaders = part(header, "SignedHeaders=");
         @Nullable String date = request.header("x-amz-date");
         date = date == null ? request.header("date") : date;
-        if (date == null) {
-            missing.append(
-                    "Authorization header requires existence of either a 'X-Amz-Date' or a 'Date'"
-                            + " header. ");
+        if (credential.isEmpty()
+                || signature.isEmpty()
+                || signedHeaders.isEmpty()
+                || date == null) {
+            return unreadable(
+                    Reason.INCOMPLETE_SIGNATURE,
+                    missing("Credential", credential)
+                            + missing("Signature", signature)
+                            + missing("SignedHeaders", signedHeaders)
+                            + (date == null ? NO_DATE : "")
+                            + "Authorization="
+                            + header);
         }
-        if (!missing.isEmpty()) {
-            return unreadable(Reason.INCOMPLETE_SIGNATURE, missing + "Authorization=" + header);
-        }
+        String algorithm =
+                header.startsWith(SignatureV4.ALGORITHM + " ")
+                        ? SignatureV4.ALGORITHM
+                        : word(header, 0);
         return new Read(
                 new SignedRequest(
-                        word(header, 0),
-                        credential,
-                        signedHeaders,
-                        signature,
-                        date == null ? "" : date,
-                        "0",
-                        false));
+                        algorithm, credential, signedHeaders, signature, date, "0", false));
     }
 
+    private static String missing(String part, String value) {
+        return value.isEmpty() ? "Authorization header requires '" + part + "' parameter. " : "";
+    }
+
+    /// Returns an empty text if the part is absent.
+    ///
     /// @param name includes the trailing equals sign
-    /// @param missing receives an error message if the part is absent
-    private static String part(String header, String name, StringBuilder missing) {
+    private static String part(String header, String name) {
         int start = header.indexOf(name);
         while (start > 0 && !isBetweenParts(header.charAt(start - 1))) {
             start = header.indexOf(name, start + 1);
         }
-        String value = start < 0 ? "" : word(header, start + name.length());
-        if (value.isEmpty()) {
-            missing.append("Authorization header requires '")
-                    .append(name, 0, name.length() - 1)
-                    .append("' parameter. ");
-        }
-        return value;
+        return start < 0 ? "" : word(header, start + name.length());
     }
 
     private static String word(String header, int start) {

@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -103,6 +104,39 @@ class AuthenticatorTest {
                                             "The request signature we calculated does not match"
                                                     + " the signature you provided.");
                         });
+    }
+
+    @Test
+    void changedSecretAppliesToTheNextRequest() {
+        Map<String, String> secrets = new HashMap<>(Map.of("AKID", "secret"));
+        Authenticator authenticator =
+                Authenticator.verifying(
+                        secrets::get, "dynamodb", Clock.fixed(SIGNED_AT, ZoneOffset.UTC));
+        HttpRequest old = signed("AKID", "secret", "http://localhost:8000/", Duration.ZERO);
+        assertThat(authenticator.authenticate(old)).isInstanceOf(Authenticated.class);
+
+        secrets.put("AKID", "next");
+        assertThat(authenticator.authenticate(old)).isInstanceOf(Rejected.class);
+        HttpRequest next = signed("AKID", "next", "http://localhost:8000/", Duration.ZERO);
+        assertThat(authenticator.authenticate(next)).isInstanceOf(Authenticated.class);
+
+        secrets.clear();
+        assertThat(authenticator.authenticate(next)).isInstanceOf(Rejected.class);
+    }
+
+    @Test
+    void signsLongHeadersWithSpacesAndAccentsLikeSdk() {
+        String target = "é  a   b" + "c".repeat(5000);
+        HttpRequest request =
+                signed(
+                        "AKID",
+                        "secret",
+                        "http://localhost:8000/",
+                        Duration.ZERO,
+                        target,
+                        "dynamodb");
+
+        assertThat(VERIFYING.authenticate(request)).isEqualTo(new Authenticated("AKID"));
     }
 
     @Test
