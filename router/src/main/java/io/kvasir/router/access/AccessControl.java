@@ -6,10 +6,12 @@ import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.oidc.TokenException;
 import io.kvasir.access.policy.AccessRequest;
 import io.kvasir.access.policy.Account;
+import io.kvasir.access.policy.Identity;
 import io.kvasir.access.policy.Policy;
 import io.kvasir.access.role.Session;
 import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.role.Sessions;
+import io.kvasir.access.user.AccessKey;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.jobs.backup.Backups;
@@ -18,6 +20,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.model.table.ResourcePolicy;
+import io.kvasir.model.table.TableSettings;
 import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.router.http.RemoteEnd;
 import io.kvasir.routing.DataPlane;
@@ -62,6 +65,7 @@ public final class AccessControl {
     final InstantSource clock;
     final Duration timeout;
     final Optional<Backups> backups;
+    final StandingGrants standing = new StandingGrants();
     private final Optional<Principals> principals;
     private final Map<String, Policy> policies = new ConcurrentHashMap<>();
     private final AtomicLong policyChars = new AtomicLong();
@@ -132,6 +136,12 @@ public final class AccessControl {
                 .servedIn(stretched.contains(addressed.region()) ? stretched : List.of());
     }
 
+    /// Returns the current inputs of [#request] and of a decision about a table.
+    StandingGrants.Basis basis(Identity identity, TableSettings table, Account addressed) {
+        return new StandingGrants.Basis(
+                identity, table, addressed, clusterAccount, otherRegions.stretched().get());
+    }
+
     public Optional<Principals> principals() {
         return principals;
     }
@@ -147,9 +157,10 @@ public final class AccessControl {
     /// @throws RequestFailedException UNAUTHENTICATED if the key was just revoked
     public RequestGuard begin(Origin origin, String accessKeyId, String returnedCapacity) {
         Optional<User> user =
-                principals.map(known ->
-                        known.owner(accessKeyId)
-                                .orElseThrow(() -> invalidKey(origin, accessKeyId)));
+                principals.isPresent() ? principals.get().owner(accessKeyId) : Optional.empty();
+        if (principals.isPresent() && user.isEmpty()) {
+            throw invalidKey(origin, accessKeyId);
+        }
         return new RequestGuard(
                 this, origin, accessKeyId, user, Optional.empty(), returnedCapacity);
     }
@@ -240,20 +251,38 @@ public final class AccessControl {
         }
     }
 
-    /// Begins a gRPC request, which always returns its consumed capacity.
+    /// Returns the authenticator of a gRPC call, which begins each of its requests. They always
+    /// return their consumed capacity. It throws a `RequestFailedException` with UNAUTHENTICATED.
     ///
     /// @param authorization the header; null for the user `anonymous`
-    /// @throws RequestFailedException UNAUTHENTICATED
-    public RequestGuard authenticate(Origin origin, @Nullable String authorization) {
-        String accessKeyId = "";
-        if (authorization != null && principals.isPresent()) {
+    public Function<Origin, RequestGuard> authenticator(@Nullable String authorization) {
+        return authorization == null || principals.isEmpty()
+                ? origin -> begin(origin, "", "TOTAL")
+                : new CallCredentials(principals.get(), authorization)::authenticate;
+    }
+
+    /// The header of a call, which is decoded once but checked against the current users for each
+    /// request.
+    private final class CallCredentials {
+        private final Principals known;
+        private final String header;
+        private final Optional<SessionCredentials> session;
+        private final Optional<AccessKey> key;
+
+        CallCredentials(Principals known, String header) {
+            this.known = known;
+            this.header = header;
+            this.session = SessionCredentials.ofHeader(header);
+            this.key = AccessKey.ofHeader(header);
+        }
+
+        RequestGuard authenticate(Origin origin) {
             if (!origin.peer().isSecure()) {
-                auditRejection(origin, authorization, ErrorCode.UNAUTHENTICATED.name());
+                auditRejection(origin, header, ErrorCode.UNAUTHENTICATED.name());
                 throw new RequestFailedException(
                         ErrorCode.UNAUTHENTICATED,
                         "credentials are accepted only over TLS; enable TLS in the client and client-tls on the router");
             }
-            Optional<SessionCredentials> session = SessionCredentials.ofHeader(authorization);
             if (session.isPresent()) {
                 return beginSession(
                         origin,
@@ -261,15 +290,13 @@ public final class AccessControl {
                         sessions -> sessions.authenticate(session.get(), clock.instant()),
                         "TOTAL");
             }
-            Optional<String> verified = principals.get().verify(authorization);
-            if (verified.isEmpty()) {
-                return regions.apply(authorization)
-                        .map(region -> begin(origin, region.name(), region))
-                        .orElseThrow(() -> invalidKey(origin, authorization));
+            if (key.isPresent() && known.isValid(key.get())) {
+                return begin(origin, key.get().id(), "TOTAL");
             }
-            accessKeyId = verified.get();
+            return regions.apply(header)
+                    .map(region -> begin(origin, region.name(), region))
+                    .orElseThrow(() -> invalidKey(origin, header));
         }
-        return begin(origin, accessKeyId, "TOTAL");
     }
 
     /// Audits a failed authentication.

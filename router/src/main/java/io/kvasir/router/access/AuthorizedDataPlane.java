@@ -38,6 +38,7 @@ import java.util.function.Function;
 
 /// A data plane that authorizes each request as a whole before any part of it runs. It stands above
 /// the cache and above the merging of reads, so results are shared only between authorized callers.
+@SuppressWarnings("ReferenceEquality") // Of `RequestGuard.PASSED`.
 record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implements DataPlane {
     @Override
     public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
@@ -61,13 +62,15 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
 
     private <R> CompletableFuture<R> execute(
             DataRequest<R> request, RequestGuard guard, Caller caller) {
+        CompletableFuture<?> checked = new Checks(permissions, guard, caller).of(request);
         CompletableFuture<R> response =
-                CompletableFuture.completedFuture(new Checks(permissions, guard, caller))
-                        .thenCompose(checks -> checks.of(request))
-                        .exceptionally(thrown -> {
-                            throw Errors.of(Errors.cause(thrown)).toException();
-                        })
-                        .thenCompose(_ -> data.execute(request, caller));
+                checked == RequestGuard.PASSED
+                        ? start(request, caller)
+                        : checked.exceptionally(
+                                        thrown -> {
+                                            throw Errors.of(Errors.cause(thrown)).toException();
+                                        })
+                                .thenCompose(_ -> start(request, caller));
         if (!(request instanceof BatchWrite batch)) {
             return response;
         }
@@ -79,6 +82,14 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
         });
     }
 
+    private <R> CompletableFuture<R> start(DataRequest<R> request, Caller caller) {
+        try {
+            return data.execute(request, caller);
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
     /// The checks of one request. Each completes normally if it passes.
     private record Checks(ItemPermissions permissions, RequestGuard guard, Caller caller) {
         /// The most parts that a valid batch or transaction can have.
@@ -86,19 +97,23 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                 Math.max(Limits.TRANSACTION_ACTIONS_MAX, Limits.BATCH_GET_KEYS_MAX);
 
         CompletableFuture<?> of(DataRequest<?> request) {
-            return switch (request) {
-                case GetItem get -> get(get);
-                case PutItem put -> put(put);
-                case UpdateItem update -> update(update);
-                case DeleteItem delete -> delete(delete);
-                case Query query -> query(query);
-                case Scan scan -> scan(scan);
-                case SearchVectors search -> search(search);
-                case BatchGet batch -> each(batch.parts(), this::batchGet);
-                case BatchWrite batch -> batchWrite(batch);
-                case TransactGet transaction -> each(transaction.items(), this::get);
-                case TransactWrite transaction -> each(transaction.actions(), this::action);
-            };
+            try {
+                return switch (request) {
+                    case GetItem get -> get(get);
+                    case PutItem put -> put(put);
+                    case UpdateItem update -> update(update);
+                    case DeleteItem delete -> delete(delete);
+                    case Query query -> query(query);
+                    case Scan scan -> scan(scan);
+                    case SearchVectors search -> search(search);
+                    case BatchGet batch -> each(batch.parts(), this::batchGet);
+                    case BatchWrite batch -> batchWrite(batch);
+                    case TransactGet transaction -> each(transaction.items(), this::get);
+                    case TransactWrite transaction -> each(transaction.actions(), this::action);
+                };
+            } catch (RuntimeException | Error e) {
+                return CompletableFuture.failedFuture(e);
+            }
         }
 
         /// Stops at the first denial.
@@ -111,16 +126,19 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                                 + " tables or actions; the limit is "
                                 + PARTS_MAX);
             }
-            CompletableFuture<?> all = CompletableFuture.completedFuture(this);
+            CompletableFuture<?> all = RequestGuard.PASSED;
             for (T part : parts) {
-                all = all.thenCompose(_ -> check.apply(part));
+                all =
+                        all == RequestGuard.PASSED
+                                ? check.apply(part)
+                                : all.thenCompose(_ -> check.apply(part));
             }
             return all;
         }
 
         CompletableFuture<?> get(GetItem get) {
             return read(
-                    "GetItem",
+                    "dynamodb:GetItem",
                     Resource.of(get.table()),
                     (base, table) ->
                             permissions.get(
@@ -133,7 +151,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
 
         CompletableFuture<?> batchGet(BatchGet.KeysOfTable get) {
             return read(
-                    "BatchGetItem",
+                    "dynamodb:BatchGetItem",
                     Resource.of(get.table()),
                     (base, table) ->
                             permissions.get(
@@ -146,28 +164,28 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
 
         CompletableFuture<?> query(Query query) {
             return read(
-                    "Query",
+                    "dynamodb:Query",
                     Resource.of(query.table()).index(query.index().map(ByIndex::index)),
                     (base, table) -> permissions.query(base, table, query));
         }
 
         CompletableFuture<?> scan(Scan scan) {
             return read(
-                    "Scan",
+                    "dynamodb:Scan",
                     Resource.of(scan.table()).index(scan.index().map(ByIndex::index)),
                     (base, _) -> permissions.scan(base, scan));
         }
 
         CompletableFuture<?> search(SearchVectors search) {
             return read(
-                    "SearchVectors",
+                    "dynamodb:SearchVectors",
                     Resource.of(search.table()).index(Optional.of(search.index())),
                     (base, table) -> permissions.search(base, table, search));
         }
 
         CompletableFuture<?> put(PutItem put) {
             return write(
-                    guard.isStatement() ? "PartiQLInsert" : "PutItem",
+                    guard.isStatement() ? "dynamodb:PartiQLInsert" : "dynamodb:PutItem",
                     put.table(),
                     List.of(put.item().item()),
                     "",
@@ -176,7 +194,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
 
         CompletableFuture<?> update(UpdateItem update) {
             return write(
-                    guard.isStatement() ? "PartiQLUpdate" : "UpdateItem",
+                    guard.isStatement() ? "dynamodb:PartiQLUpdate" : "dynamodb:UpdateItem",
                     update.table(),
                     List.of(update.key()),
                     update.update(),
@@ -185,7 +203,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
 
         CompletableFuture<?> delete(DeleteItem delete) {
             return write(
-                    guard.isStatement() ? "PartiQLDelete" : "DeleteItem",
+                    guard.isStatement() ? "dynamodb:PartiQLDelete" : "dynamodb:DeleteItem",
                     delete.table(),
                     List.of(delete.key()),
                     "",
@@ -206,7 +224,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                     items.entrySet(),
                     table ->
                             write(
-                                    "BatchWriteItem",
+                                    "dynamodb:BatchWriteItem",
                                     table.getKey(),
                                     table.getValue(),
                                     "",
@@ -223,9 +241,10 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
         }
 
         private CompletableFuture<?> check(TransactWrite.Action.Check check) {
-            String action = guard.isStatement() ? "PartiQLSelect" : "ConditionCheckItem";
+            String action =
+                    guard.isStatement() ? "dynamodb:PartiQLSelect" : "dynamodb:ConditionCheckItem";
             return guard.requireOnItems(
-                    Permission.dynamoDb(action, Resource.of(check.table())),
+                    Permission.of(action, Resource.of(check.table())),
                     caller,
                     (base, table) -> permissions.check(base, table, check.key(), check.options()));
         }
@@ -234,9 +253,11 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                 String action, Resource resource, BiFunction<Permission, Table, Permission> exact) {
             return guard.isStatement()
                     ? guard.requireSelected(
-                            Permission.dynamoDb("PartiQLSelect", resource), caller, exact)
+                            Permission.of("dynamodb:PartiQLSelect", resource), caller, exact)
                     : guard.requireOnItems(
-                            Permission.dynamoDb(action, resource), caller, exact.andThen(List::of));
+                            Permission.of(action, resource),
+                            caller,
+                            (base, table) -> List.of(exact.apply(base, table)));
         }
 
         private CompletableFuture<?> write(
@@ -246,7 +267,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
                 String update,
                 WriteOptions options) {
             return guard.requireOnItems(
-                    Permission.dynamoDb(action, Resource.of(name)),
+                    Permission.of(action, Resource.of(name)),
                     caller,
                     (base, table) -> permissions.write(base, table, items, update, options));
         }

@@ -20,15 +20,24 @@ public record Permission(
         List<String> partitionKeys,
         boolean reachesAllKeys,
         Consumer<AccessRequest.Builder> conditionKeys) {
-    private static final Set<String> WRITES =
+    private static final Set<String> ITEM_READS =
             Set.of(
-                    "PutItem",
-                    "UpdateItem",
-                    "DeleteItem",
-                    "BatchWriteItem",
-                    "PartiQLInsert",
-                    "PartiQLUpdate",
-                    "PartiQLDelete");
+                    "dynamodb:GetItem",
+                    "dynamodb:BatchGetItem",
+                    "dynamodb:Query",
+                    "dynamodb:Scan",
+                    "dynamodb:SearchVectors",
+                    "dynamodb:PartiQLSelect",
+                    "dynamodb:ConditionCheckItem");
+    private static final Set<String> ITEM_WRITES =
+            Set.of(
+                    "dynamodb:PutItem",
+                    "dynamodb:UpdateItem",
+                    "dynamodb:DeleteItem",
+                    "dynamodb:BatchWriteItem",
+                    "dynamodb:PartiQLInsert",
+                    "dynamodb:PartiQLUpdate",
+                    "dynamodb:PartiQLDelete");
     private static final List<String> READ_PREFIXES =
             List.of(
                     "Get",
@@ -129,12 +138,18 @@ public record Permission(
                 action, resource, partitionKeys, reachesAllKeys, conditionKeys.andThen(more));
     }
 
+    boolean isOnItems() {
+        return ITEM_READS.contains(action) || ITEM_WRITES.contains(action);
+    }
+
     AuditEvent.Kind auditKind() {
-        String name = action.substring(action.indexOf(':') + 1);
-        if (WRITES.contains(name)) {
+        if (ITEM_WRITES.contains(action)) {
             return AuditEvent.Kind.WRITE;
         }
-        return READ_PREFIXES.stream().anyMatch(name::startsWith)
+        int name = action.indexOf(':') + 1;
+        return ITEM_READS.contains(action)
+                        || READ_PREFIXES.stream()
+                                .anyMatch(prefix -> action.startsWith(prefix, name))
                 ? AuditEvent.Kind.READ
                 : AuditEvent.Kind.ADMINISTRATION;
     }

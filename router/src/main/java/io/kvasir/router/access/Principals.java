@@ -2,13 +2,13 @@ package io.kvasir.router.access;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.user.AccessKey;
 import io.kvasir.access.user.User;
 import io.kvasir.access.user.Users;
 import io.kvasir.runtime.settings.SettingsException;
 import io.kvasir.runtime.tls.PinnedKeys;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,6 +21,7 @@ public final class Principals {
 
     private final Supplier<Users> users;
     private final Map<String, String> unrestricted;
+    private final Map<String, User> unrestrictedUsers = new HashMap<>();
 
     /// @param users returns the current content of the users file
     /// @param unrestricted secrets by access key id
@@ -29,6 +30,7 @@ public final class Principals {
         this.users = users;
         this.unrestricted = Map.copyOf(unrestricted);
         for (String id : unrestricted.keySet()) {
+            unrestrictedUsers.put(id, User.unrestricted(id));
             Optional<User> owner = users.get().byKey(id);
             if (owner.isPresent()) {
                 throw new SettingsException(
@@ -73,9 +75,8 @@ public final class Principals {
         if (accessKeyId.isEmpty()) {
             return Optional.of(users.get().anonymous());
         }
-        return unrestricted.containsKey(accessKeyId)
-                ? Optional.of(User.unrestricted(accessKeyId))
-                : users.get().byKey(accessKeyId);
+        @Nullable User local = unrestrictedUsers.get(accessKeyId);
+        return local != null ? Optional.of(local) : users.get().byKey(accessKeyId);
     }
 
     /// @param credential an access key id, or a Basic authorization header
@@ -88,25 +89,8 @@ public final class Principals {
                 : users.get().claim(credential);
     }
 
-    /// Returns the access key id of a Basic authorization header, if its secret is correct.
-    public Optional<String> verify(String authorization) {
-        if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            return Optional.empty();
-        }
-        String[] pair;
-        try {
-            byte[] decoded =
-                    Base64.getDecoder().decode(authorization.substring(BASIC.length()).strip());
-            pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
-        } catch (IllegalArgumentException _) {
-            return Optional.empty();
-        }
-        @Nullable String secret = pair.length == 2 ? secret(pair[0]) : null;
-        boolean matches =
-                secret != null
-                        && MessageDigest.isEqual(
-                                pair[1].getBytes(StandardCharsets.UTF_8),
-                                secret.getBytes(StandardCharsets.UTF_8));
-        return matches ? Optional.of(pair[0]) : Optional.empty();
+    public boolean isValid(AccessKey key) {
+        @Nullable String secret = secret(key.id());
+        return secret != null && key.hasSecret(secret);
     }
 }

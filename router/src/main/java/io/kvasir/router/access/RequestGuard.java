@@ -19,6 +19,7 @@ import io.kvasir.model.table.Index;
 import io.kvasir.model.table.SystemTableNames;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.model.table.TableSettings;
 import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.v1.TokenCreator;
 import io.kvasir.proto.v1.UserInPolicies;
@@ -45,6 +46,9 @@ import java.util.function.Supplier;
 /// The authorization of one request, which it reports to its [AuditTrail]. A denial is thrown as a
 /// `RequestFailedException` with PERMISSION_DENIED. No decision reads an item.
 public final class RequestGuard implements Guard {
+    /// The result of a check that has passed at once.
+    static final CompletableFuture<?> PASSED = CompletableFuture.completedFuture(true);
+
     private static final String REPLICATE = "kvasir:Replicate";
     private static final Set<String> STATEMENT_OPERATIONS =
             Set.of("ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction");
@@ -84,8 +88,7 @@ public final class RequestGuard implements Guard {
         this.returnedCapacity = returnedCapacity;
         this.account = control.account;
         this.remote = Optional.empty();
-        this.trail =
-                new AuditTrail(control.audit, origin, user.map(User::name).orElse(""), accessKeyId);
+        this.trail = new AuditTrail(control.audit, origin, userName(), accessKeyId);
     }
 
     private RequestGuard(
@@ -130,7 +133,7 @@ public final class RequestGuard implements Guard {
 
     /// Empty if the caller is not a known user.
     public String userName() {
-        return user.map(User::name).orElse("");
+        return user.isPresent() ? user.get().name() : "";
     }
 
     /// Returns the caller as a job stores it. [AccessControl#resume] restores the caller from that.
@@ -229,7 +232,9 @@ public final class RequestGuard implements Guard {
     /// Denies an item request that no keys or attributes could make permissible, before validation
     /// reveals the table's existence or schema. It grants nothing.
     public void precheck(Permission permission) {
-        check(permission.optimistic(), cached(permission));
+        if (!isStanding(permission)) {
+            check(permission.optimistic(), cached(permission));
+        }
     }
 
     /// Checks a permission again during a long call, without auditing a second grant.
@@ -338,6 +343,11 @@ public final class RequestGuard implements Guard {
             Permission permission,
             Caller caller,
             BiFunction<Permission, Table, List<Permission>> exact) {
+        // The audit log needs the request's keys.
+        if (!control.audit.records(permission.auditKind()) && isStanding(permission)) {
+            trail.granted(permission, account);
+            return PASSED;
+        }
         return serving(permission, caller)
                 .thenAccept(table -> {
                     List<Permission> all;
@@ -355,6 +365,9 @@ public final class RequestGuard implements Guard {
     /// Requires that a read stays within the partition keys of a SELECT that was granted.
     CompletableFuture<?> requireSelected(
             Permission permission, Caller caller, BiFunction<Permission, Table, Permission> exact) {
+        if (isStanding(permission)) {
+            return PASSED;
+        }
         return serving(permission, caller)
                 .thenAccept(table -> {
                     Permission read = exact.apply(permission, table);
@@ -375,6 +388,42 @@ public final class RequestGuard implements Guard {
                 && (select.partitionKeys().isEmpty()
                         || (!read.partitionKeys().isEmpty()
                                 && select.partitionKeys().containsAll(read.partitionKeys())));
+    }
+
+    /// Whether an action on the items of an active table is allowed whatever the request contains,
+    /// so that its condition keys need not be derived.
+    private boolean isStanding(Permission permission) {
+        Resource resource = permission.resource();
+        if (!permission.isOnItems() || remote.isPresent() || resource.table().isEmpty()) {
+            return false;
+        }
+        Optional<Table> table = control.tables.cached(resource.table().get());
+        if (table.isEmpty() || table.get().state() != Table.State.ACTIVE) {
+            return false;
+        }
+        if (user.isEmpty()) {
+            return true;
+        }
+        Identity identity = user.get().identity();
+        TableSettings settings = table.get().settings();
+        var subject = new StandingGrants.Subject(accessKeyId, permission.action(), resource);
+        StandingGrants.Basis basis = control.basis(identity, settings, account);
+        if (control.standing.contains(subject, basis)) {
+            return true;
+        }
+        // What access to a system table implies depends on the request's keys.
+        boolean isStanding =
+                Decision.isConstant(
+                                identity,
+                                permission.action(),
+                                settings.resourcePolicy().map(control::parsed))
+                        && !SystemTableNames.contains(table.get().name().value())
+                        && denial(permission, table).isEmpty()
+                        && basis.isSame(control.basis(identity, settings, account));
+        if (isStanding) {
+            control.standing.add(subject, basis);
+        }
+        return isStanding;
     }
 
     private Permission enclosed(Permission permission) {

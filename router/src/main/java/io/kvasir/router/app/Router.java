@@ -2,6 +2,7 @@ package io.kvasir.router.app;
 
 import io.grpc.Deadline;
 import io.kvasir.access.role.SessionCredentials;
+import io.kvasir.access.user.AccessKey;
 import io.kvasir.access.user.Users;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.internal.v1.ClusterConfig;
@@ -334,7 +335,8 @@ public final class Router implements AutoCloseable {
     public boolean authenticates(String authorization) {
         return shared.access()
                 .flatMap(AccessControl::principals)
-                .flatMap(known -> known.verify(authorization))
+                .flatMap(known -> AccessKey.ofHeader(authorization).filter(known::isValid))
+                .map(AccessKey::id)
                 .filter(id -> !SessionCredentials.isKeyId(id))
                 .isPresent();
     }

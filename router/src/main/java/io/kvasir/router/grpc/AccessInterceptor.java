@@ -141,11 +141,11 @@ public final class AccessInterceptor implements ServerInterceptor {
     private Function<String, RequestGuard> guards(
             RemoteEnd peer, String userAgent, @Nullable String authorization) {
         AtomicBoolean wasValid = new AtomicBoolean();
+        Function<Origin, RequestGuard> authenticator = control.authenticator(authorization);
         return operation -> {
             try {
                 RequestGuard guard =
-                        control.authenticate(
-                                new Origin(API, operation, peer, userAgent), authorization);
+                        authenticator.apply(new Origin(API, operation, peer, userAgent));
                 wasValid.setRelease(true);
                 return guard;
             } catch (RequestFailedException e) {

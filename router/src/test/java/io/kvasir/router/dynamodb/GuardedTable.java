@@ -95,6 +95,10 @@ final class GuardedTable implements AutoCloseable {
         users = Users.parse(users(statements));
     }
 
+    void removeUsers() {
+        users = Users.parse("{\"users\":{}}");
+    }
+
     /// Returns a users file in which `ann` has this policy.
     String users(String statements) {
         return json(

@@ -73,6 +73,41 @@ public enum ConditionKey {
         return OTHER;
     }
 
+    /// Whether two requests of one caller can have different values, although the action, the
+    /// resource and its tags are the same.
+    boolean variesByRequest() {
+        return switch (this) {
+            case LEADING_KEYS,
+                    ATTRIBUTES,
+                    SELECT,
+                    RETURN_VALUES,
+                    RETURN_CONSUMED_CAPACITY,
+                    ENCLOSING_OPERATION,
+                    FULL_TABLE_SCAN,
+                    SOURCE_IP,
+                    SECURE_TRANSPORT,
+                    TAG_KEYS,
+                    REQUEST_TAG,
+                    CURRENT_TIME,
+                    EPOCH_TIME,
+                    USER_AGENT ->
+                    true;
+            case RESOURCE_TAG,
+                    PRINCIPAL_TAG,
+                    USERNAME,
+                    PRINCIPAL_ARN,
+                    PRINCIPAL_ACCOUNT,
+                    RESOURCE_ACCOUNT,
+                    REQUESTED_REGION,
+                    VIA_AWS_SERVICE,
+                    PRINCIPAL_IS_AWS_SERVICE,
+                    PRINCIPAL_TYPE,
+                    USER_ID,
+                    OTHER ->
+                    false;
+        };
+    }
+
     public String iamName() {
         return iamName;
     }

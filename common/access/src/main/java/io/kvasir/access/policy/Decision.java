@@ -43,6 +43,19 @@ public final class Decision {
         return recovers ? new Decision(context, Optional.empty()) : decision;
     }
 
+    /// Whether all requests of an identity for an action get the same decision, as long as the
+    /// resource, its tags, and the names of the region and account are the same.
+    public static boolean isConstant(
+            Identity identity, String action, Optional<Policy> resourcePolicy) {
+        for (Policy policy : identity.policies()) {
+            if (policy.variesByRequest(action)) {
+                return false;
+            }
+        }
+        return resourcePolicy.isEmpty()
+                || !(RECOVERY.contains(action) || resourcePolicy.get().variesByRequest(action));
+    }
+
     /// Whether an identity's policies allow an action on some table, which need not exist, and do
     /// not deny it on `*`.
     ///

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A parsed IAM policy. Immutable.
@@ -15,12 +16,18 @@ public final class Policy {
     private final String name;
     private final String label;
     private final List<Statement> statements;
+    private final Set<String> varyingActions;
 
     private Policy(String name, String json, boolean isResourcePolicy) {
         this.name = name;
         this.label = isResourcePolicy ? name : "policy " + name;
         this.statements =
                 StrictJson.within(label, () -> PolicyParser.parse(json, isResourcePolicy));
+        this.varyingActions =
+                statements.stream()
+                        .filter(Statement::variesByRequest)
+                        .flatMap(each -> each.actions().stream())
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
     /// Parses a policy that is attached to a user.
@@ -133,6 +140,10 @@ public final class Policy {
     public boolean mayDeny(String action) {
         return statements.stream()
                 .anyMatch(each -> !each.allows() && each.actions().contains(action));
+    }
+
+    boolean variesByRequest(String action) {
+        return varyingActions.contains(action);
     }
 
     boolean allowsOnSomeTable(Context context) {

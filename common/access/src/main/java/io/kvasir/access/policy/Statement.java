@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// One statement of a policy.
 ///
@@ -68,6 +69,14 @@ record Statement(
                         || excludesResources
                         || (!allows
                                 && resources.stream().noneMatch(ArnPattern::matchesEverything)));
+    }
+
+    /// Whether a condition or a variable has a key that [ConditionKey#variesByRequest].
+    boolean variesByRequest() {
+        return Stream.concat(
+                        conditions.stream().flatMap(each -> each.keys().stream()),
+                        resources.stream().flatMap(ArnPattern::variables))
+                .anyMatch(name -> name.key().variesByRequest());
     }
 
     /// An Allow grants nothing under the next name of a region and account.

@@ -2,17 +2,21 @@ package io.kvasir.access.role;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import java.util.Base64;
 import java.util.Optional;
 
 /// The temporary credentials of a session, which may be unverified.
 public record SessionCredentials(String accessKeyId, String secret, String token) {
     private static final String BASIC = "Basic ";
+    private static final int ID_CHARS = SessionKey.ID_PREFIX.length() + 32;
+    private static final CharMatcher NOT_HEX = CharMatcher.noneOf("0123456789ABCDEF").precomputed();
 
     /// Whether an access key id has the form of a session's.
     public static boolean isKeyId(String accessKeyId) {
-        return accessKeyId.startsWith(SessionKey.ID_PREFIX)
-                && SessionKey.ID.matcher(accessKeyId).matches();
+        return accessKeyId.length() == ID_CHARS
+                && accessKeyId.startsWith(SessionKey.ID_PREFIX)
+                && NOT_HEX.indexIn(accessKeyId, SessionKey.ID_PREFIX.length()) < 0;
     }
 
     /// Reads an Authorization header: `Basic`, then the [#encoded] credentials.

@@ -18,14 +18,12 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 
 /// A key that signs sessions. A session's access key id starts with a prefix that identifies this
 /// key. The session's secret is derived from this key and that id, so every server with the key can
 /// compute it and verify the session's requests.
 final class SessionKey {
     static final String ID_PREFIX = "KVST";
-    static final Pattern ID = Pattern.compile(ID_PREFIX + "[0-9A-F]{32}");
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -50,7 +48,7 @@ final class SessionKey {
     }
 
     boolean issued(String accessKeyId) {
-        return accessKeyId.startsWith(prefix) && ID.matcher(accessKeyId).matches();
+        return accessKeyId.startsWith(prefix) && SessionCredentials.isKeyId(accessKeyId);
     }
 
     String secret(String accessKeyId) {

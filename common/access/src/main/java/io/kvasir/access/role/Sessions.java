@@ -59,6 +59,8 @@ public final class Sessions {
     private final Roles roles;
     private final Function<String, Optional<String>> userOfKey;
     private final Map<String, String> secrets;
+
+    /// By access key id.
     private final Cache<String, Session> verified =
             CacheBuilder.newBuilder().maximumSize(CACHED_SESSIONS_MAX).build();
 
@@ -168,7 +170,10 @@ public final class Sessions {
     /// Returns the secret of a session's access key id. A caller that knows the secret is not
     /// authenticated yet: [#resolve] must also check that the session is valid.
     public Optional<String> secret(String accessKeyId) {
-        return keyOf(accessKeyId).map(key -> key.secret(accessKeyId));
+        Session known = verified.getIfPresent(accessKeyId);
+        return known != null
+                ? Optional.of(known.credentials().secret())
+                : keyOf(accessKeyId).map(key -> key.secret(accessKeyId));
     }
 
     private Optional<SessionKey> keyOf(String accessKeyId) {
@@ -189,13 +194,10 @@ public final class Sessions {
     ///
     /// @throws TokenException if the session is invalid, revoked or expired
     public Session resolve(String accessKeyId, String token, Instant now) {
-        Session session = verified.getIfPresent(token);
-        if (session == null) {
+        Session session = verified.getIfPresent(accessKeyId);
+        if (session == null || !session.credentials().token().equals(token)) {
             session = verify(accessKeyId, token);
-            verified.put(token, session);
-        }
-        if (!session.credentials().accessKeyId().equals(accessKeyId)) {
-            throw invalid();
+            verified.put(accessKeyId, session);
         }
         if (!now.isBefore(session.expiry())) {
             throw new TokenException(

@@ -2,13 +2,18 @@ package io.kvasir.access.user;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// A generated access key.
+/// An access key, which may be unverified.
 public record AccessKey(String id, String secret) {
+    private static final String BASIC = "Basic ";
     private static final int ID_BYTES = 8;
     private static final int SECRET_BYTES = 20;
     private static final Pattern GENERATED_ID = Pattern.compile("KVAK[0-9A-F]{16}");
@@ -16,6 +21,28 @@ public record AccessKey(String id, String secret) {
     public static AccessKey generate() {
         return new AccessKey(
                 "KVAK" + randomHex(ID_BYTES).toUpperCase(Locale.ROOT), randomHex(SECRET_BYTES));
+    }
+
+    /// Reads an Authorization header: `Basic`, then `id:secret` in Base64.
+    public static Optional<AccessKey> ofHeader(String header) {
+        if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return Optional.empty();
+        }
+        try {
+            byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
+            String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
+            return pair.length == 2
+                    ? Optional.of(new AccessKey(pair[0], pair[1]))
+                    : Optional.empty();
+        } catch (IllegalArgumentException notBase64) {
+            return Optional.empty();
+        }
+    }
+
+    /// Compares the secret in constant time.
+    public boolean hasSecret(String expected) {
+        return MessageDigest.isEqual(
+                secret.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Whether the text has the form of the ids that [#generate] makes.

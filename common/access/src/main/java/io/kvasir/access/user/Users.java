@@ -14,11 +14,8 @@ import io.kvasir.access.role.SessionCredentials;
 import io.kvasir.access.role.Sessions;
 import io.kvasir.access.syntax.StrictJson;
 import io.kvasir.model.error.InvalidArgumentException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +33,7 @@ public final class Users {
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{1,64}");
     private static final Pattern KEY_ID = Pattern.compile("[\\w.-]{3,128}");
     private static final Pattern SECRET = Pattern.compile("[!-~]{16,256}");
-    private static final String BASIC = "Basic ";
+
     private static final int FORMER_KEYS_MAX = 10_000;
     private static final User NOBODY =
             new User(new Identity(Identity.ANONYMOUS, Map.of(), List.of()), List.of());
@@ -48,6 +45,7 @@ public final class Users {
     private final Map<String, User> byKey = new LinkedHashMap<>();
     private final Map<String, String> secrets = new LinkedHashMap<>();
 
+    private final Map<String, String> secretsView = Collections.unmodifiableMap(secrets);
     private final Roles roles;
     private final Sessions sessions;
     private final String digest;
@@ -168,7 +166,7 @@ public final class Users {
 
     /// Like [#claim], for the value of an Authorization header.
     public Claim claimBasic(String header) {
-        return basicPair(header).map(pair -> claim(pair.getFirst())).orElse(Claim.NONE);
+        return AccessKey.ofHeader(header).map(key -> claim(key.id())).orElse(Claim.NONE);
     }
 
     /// Remembers the owners of the keys that earlier versions had and this one lacks, for the audit
@@ -186,33 +184,19 @@ public final class Users {
 
     /// Returns the secret of each key id, for verifying signatures.
     public Map<String, String> secrets() {
-        return Collections.unmodifiableMap(secrets);
+        return secretsView;
     }
 
     /// Compares the secret in constant time.
     public Optional<User> authenticate(String keyId, String secret) {
-        byte[] expected = secrets.getOrDefault(keyId, " ").getBytes(StandardCharsets.UTF_8);
-        return MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), expected)
+        return new AccessKey(keyId, secret).hasSecret(secrets.getOrDefault(keyId, " "))
                 ? byKey(keyId)
                 : Optional.empty();
     }
 
     /// Authenticates the value of an Authorization header: `Basic`, then `id:secret` in Base64.
     public Optional<User> authenticateBasic(String header) {
-        return basicPair(header).flatMap(pair -> authenticate(pair.getFirst(), pair.getLast()));
-    }
-
-    private static Optional<List<String>> basicPair(String header) {
-        if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            return Optional.empty();
-        }
-        try {
-            byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
-            String[] pair = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
-            return pair.length == 2 ? Optional.of(List.of(pair)) : Optional.empty();
-        } catch (IllegalArgumentException notBase64) {
-            return Optional.empty();
-        }
+        return AccessKey.ofHeader(header).flatMap(key -> authenticate(key.id(), key.secret()));
     }
 
     /// Whether some key or role can change the users.
