@@ -21,6 +21,11 @@ CONSTANTS Server,        \* all Raft ids
           KeepsLastEntry,\* a tombstone has the last entry; FALSE in 0.2.0
           UsesReadIndex, \* a replica without a tombstone gets one from its leader
           RepeatsJoint,  \* a new leader's first entry keeps a joint configuration; FALSE in 0.5.0
+          ReadVotes,     \* the vote that a follower's machine adds to a strong read:
+                         \*   "none": there is no such read
+                         \*   "checked": as in decision 22
+                         \*   "shared": a read that arrives later may use it too
+                         \*   "anyTerm", "anyVoter": the leader omits a check
           MembersFrom    \* where a replica that installs a snapshot gets its members:
                          \*   "snapshot"
                          \*   "assumed": from the notification, if the sender runs 0.5.0
@@ -33,9 +38,11 @@ VARIABLES term,          \* per server; it has voted in this term
           match,         \* per leader and follower; outlives the follower's log
           assumed,       \* per server: a configuration that overrides its log's, or NoConfig
           committed,     \* the longest log that a leader has committed
-          removals
+          removals,
+          read           \* a forwarded read, which may reach any leader at any later time
 
-vars == <<term, log, floor, leads, match, assumed, committed, removals>>
+raftVars == <<term, log, floor, leads, match, assumed, committed, removals>>
+vars == <<raftVars, read>>
 
 Max(a, b) == IF a > b THEN a ELSE b
 Position(t, i) == [term |-> t, index |-> i]
@@ -69,6 +76,7 @@ Init == /\ term = [s \in Server |-> IF s \in Initial THEN 1 ELSE 0]
         /\ assumed = [s \in Server |-> NoConfig]
         /\ committed = <<Entry(1, {}, Initial)>>
         /\ removals = 0
+        /\ read = {}
 
 \* VotingRules.vote. A new member votes from its start, and a candidate that the voter does not know
 \* needs a strictly longer log.
@@ -186,9 +194,20 @@ Rejoin(s) ==
                  Confirmed(l) /\ Recreate(s, term[l], Position(term[l], Len(committed)))
          ELSE Recreate(s, 0, None)
 
-Next == \E s \in Server : \/ Elect(s) \/ Commit(s) \/ Reconfigure(s) \/ Restart(s)
-                          \/ RemoveAndAdd(s) \/ Rejoin(s) \/ FallBack(s)
-                          \/ \E f \in Server : Replicate(s, f) \/ Install(s, f)
+\* RatisLog.readVote, by any replica. The read must see what was committed when it arrived, and the
+\* latest possible arrival is at the vote.
+Forward(s) ==
+    /\ ReadVotes # "none" /\ read = {}
+    /\ read' = {[voter |-> s, term |-> term[s], needs |-> Len(committed)]}
+
+Share == ReadVotes = "shared" /\ read' = {[r EXCEPT !.needs = Len(committed)] : r \in read}
+
+RaftNext == \E s \in Server : \/ Elect(s) \/ Commit(s) \/ Reconfigure(s) \/ Restart(s)
+                              \/ RemoveAndAdd(s) \/ Rejoin(s) \/ FallBack(s)
+                              \/ \E f \in Server : Replicate(s, f) \/ Install(s, f)
+
+Next == \/ RaftNext /\ UNCHANGED read
+        \/ (Share \/ \E s \in Server : Forward(s)) /\ UNCHANGED raftVars
 
 Spec == Init /\ [][Next]_vars
 
@@ -202,6 +221,15 @@ LeaderCompleteness ==
 
 \* A leader that passes ReadIndex has every committed entry.
 NoStaleRead == \A l \in Server : Confirmed(l) => IsPrefix(committed, log[l])
+
+\* ReadIndex.confirms and DecidingVoters.
+ConfirmedBy(l, r) == /\ Ready(l) /\ r.voter # l
+                     /\ ReadVotes = "anyTerm" \/ r.term = term[l]
+                     /\ ReadVotes = "anyVoter" \/ Quorum({l, r.voter}, Config(l))
+
+NoStaleForwardedRead ==
+    \A l \in Server, r \in read :
+        ConfirmedBy(l, r) => IsPrefix(SubSeq(committed, 1, r.needs), log[l])
 
 NoLostWrite == [][IsPrefix(committed, committed')]_vars
 =============================================================================

@@ -16,7 +16,9 @@ import io.kvasir.machine.MachineSettings.Port;
 import io.kvasir.proto.internal.v1.JoinToken;
 import io.kvasir.proto.tls.TlsMaterial;
 import io.kvasir.proto.v1.AttributeValue;
+import io.kvasir.proto.v1.BatchGetItemRequest;
 import io.kvasir.proto.v1.ClusterGrpc;
+import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.CreateJoinTokenRequest;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DataGrpc;
@@ -28,6 +30,7 @@ import io.kvasir.proto.v1.KeyType;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.PutItemRequest;
 import io.kvasir.proto.v1.QueryRequest;
+import io.kvasir.proto.v1.ReadOptions;
 import io.kvasir.proto.v1.RemoveMachineRequest;
 import io.kvasir.proto.v1.ScanRequest;
 import io.kvasir.proto.v1.TablesGrpc;
@@ -51,6 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -61,7 +65,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A test of eventual reads on three real machines with one partition.
+/// A test of eventual and strong reads on three real machines with one partition.
 @Timeout(300)
 class LocalReadsIT {
     private static final String TABLE = "things";
@@ -100,6 +104,8 @@ class LocalReadsIT {
             seesItsOwnWrites(machine);
         }
 
+        eventually().until(() -> votesForAllStrongReads(machines));
+
         Machine last = machines.getLast();
         var removal =
                 RemoveMachineRequest.newBuilder().setId(last.running.id()).setImmediately(true);
@@ -133,6 +139,42 @@ class LocalReadsIT {
         return eventualReads(machine) - before;
     }
 
+    /// Sends four kinds of strong reads to each machine. Two of the machines forward them.
+    private static boolean votesForAllStrongReads(List<Machine> machines) throws IOException {
+        long before = votedReads(machines);
+        for (Machine machine : machines) {
+            String key = UUID.randomUUID().toString();
+            put(machines.getFirst(), key);
+            var data = machine.data();
+            var strong = ReadOptions.newBuilder().setConsistency(Consistency.STRONG);
+            var batch = BatchGetItemRequest.newBuilder();
+            batch.addTablesBuilder().setTable(TABLE).addKeys(item(key)).setOptions(strong);
+            var scan = ScanRequest.newBuilder().setTable(TABLE).setOptions(strong);
+            assertThat(data.getItem(get(key).toBuilder().setOptions(strong).build()).getItem())
+                    .isEqualTo(item(key));
+            assertThat(data.batchGetItem(batch.build()).getTables(0).getItemsCount()).isOne();
+            assertThat(data.query(query(key).setOptions(strong).build()).getItemsList())
+                    .containsExactly(item(key));
+            assertThat(data.scan(scan.build()).getItemsList()).contains(item(key));
+        }
+        return votedReads(machines) - before == 2 * 4;
+    }
+
+    private static long votedReads(List<Machine> machines) throws IOException {
+        long sum = 0;
+        for (Machine machine : machines) {
+            sum += count(machine, line -> line.startsWith("kvasir_raft_read_fence_voted_total"));
+        }
+        return sum;
+    }
+
+    private static QueryRequest.Builder query(String key) {
+        return QueryRequest.newBuilder()
+                .setTable(TABLE)
+                .setKeyConditionExpression("pk = :k")
+                .putExpressionAttributeValues(":k", text(key));
+    }
+
     /// Only a read's first attempt prefers the leader. After its timeout any replica may serve it.
     private static void seesItsOwnWrites(Machine machine) {
         for (int i = 0, checked = 0; checked < 20; i++) {
@@ -140,12 +182,7 @@ class LocalReadsIT {
             put(machine, key);
             long start = System.nanoTime();
             boolean isFound = machine.data().getItem(get(key)).hasItem();
-            var query =
-                    QueryRequest.newBuilder()
-                            .setTable(TABLE)
-                            .setKeyConditionExpression("pk = :k")
-                            .putExpressionAttributeValues(":k", text(key));
-            List<Item> queried = machine.data().query(query.build()).getItemsList();
+            List<Item> queried = machine.data().query(query(key).build()).getItemsList();
             var scan = ScanRequest.newBuilder().setTable(TABLE);
             List<Item> scanned = machine.data().scan(scan.build()).getItemsList();
             if (System.nanoTime() - start < AttemptTimeouts.DEFAULT.keys().toNanos()) {
@@ -158,15 +195,24 @@ class LocalReadsIT {
     }
 
     private static long eventualReads(Machine machine) throws IOException {
+        return count(
+                machine,
+                line ->
+                        line.startsWith("kvasir_storage_requests_seconds_count")
+                                && line.contains("\"read_eventual\"")
+                                && line.contains("\"ok\""));
+    }
+
+    private static long count(Machine machine, Predicate<String> series) throws IOException {
         URI metrics = URI.create("https://" + machine.settings.local(Port.HTTP) + "/metrics");
         var connection = (HttpsURLConnection) metrics.toURL().openConnection();
         connection.setSSLSocketFactory(machine.sockets);
         try (InputStream page = connection.getInputStream()) {
             return new String(page.readAllBytes(), UTF_8)
                     .lines()
-                    .filter(line -> line.startsWith("kvasir_storage_requests_seconds_count"))
-                    .filter(line -> line.contains("\"read_eventual\"") && line.contains("\"ok\""))
-                    .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+                    .filter(series)
+                    .mapToLong(line ->
+                            (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                     .sum();
         }
     }

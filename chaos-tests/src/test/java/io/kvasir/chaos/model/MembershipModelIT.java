@@ -43,6 +43,13 @@ final class MembershipModelIT {
             MaxTerm = 3  MaxLog = 3  MaxRemovals = 0
             """;
 
+    /// The smallest such change in which a deposed leader meets a committed entry that it lacks.
+    private static final String FORWARDING =
+            """
+            Server = {a, b, c, d}  Initial = {a, b, c}  Targets = {{a, b, d}}
+            MaxTerm = 2  MaxLog = 3  MaxRemovals = 1
+            """;
+
     private static final String TOMBSTONES =
             "KeepsTerm = %B  KeepsLastEntry = %B  UsesReadIndex = %B ";
     private static final String CONFIGURATIONS = "RepeatsJoint = %B  MembersFrom = \"%s\" ";
@@ -91,12 +98,32 @@ final class MembershipModelIT {
                 .containsPattern("Invariant \\w+ is violated");
     }
 
+    @Test
+    void isSafeWithTheVotesOfForwardedReads() throws Exception {
+        assertThat(checkVotes("checked")).contains(Tlc.NO_ERROR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shared", "anyTerm", "anyVoter"})
+    void needsEachRuleForTheVotesOfForwardedReads(String readVotes) throws Exception {
+        assertThat(checkVotes(readVotes)).contains("Invariant NoStaleForwardedRead is violated");
+    }
+
+    private String checkVotes(String readVotes) throws IOException, InterruptedException {
+        return check(
+                FORWARDING
+                        + TOMBSTONES.formatted(true, true, true)
+                        + CONFIGURATIONS.formatted(true, "snapshot"),
+                readVotes);
+    }
+
     private String check(String bounds, boolean repeatsJoint, String membersFrom)
             throws IOException, InterruptedException {
         return check(
                 bounds
                         + TOMBSTONES.formatted(true, true, true)
-                        + CONFIGURATIONS.formatted(repeatsJoint, membersFrom));
+                        + CONFIGURATIONS.formatted(repeatsJoint, membersFrom),
+                "none");
     }
 
     private String check(String bounds, boolean term, boolean lastEntry, boolean readIndex)
@@ -104,19 +131,21 @@ final class MembershipModelIT {
         return check(
                 bounds
                         + TOMBSTONES.formatted(term, lastEntry, readIndex)
-                        + CONFIGURATIONS.formatted(true, "snapshot"));
+                        + CONFIGURATIONS.formatted(true, "snapshot"),
+                "none");
     }
 
-    private String check(String constants) throws IOException, InterruptedException {
+    private String check(String constants, String readVotes)
+            throws IOException, InterruptedException {
         return Tlc.check(
                 "Membership",
                 """
                 SPECIFICATION Spec
-                CONSTANTS %s
-                INVARIANTS OneLeaderPerTerm LeaderCompleteness NoStaleRead
+                CONSTANTS %s ReadVotes = "%s"
+                INVARIANTS OneLeaderPerTerm LeaderCompleteness NoStaleRead NoStaleForwardedRead
                 PROPERTY NoLostWrite
                 """
-                        .formatted(constants),
+                        .formatted(constants, readVotes),
                 Files.createTempDirectory(directory, "check"));
     }
 }

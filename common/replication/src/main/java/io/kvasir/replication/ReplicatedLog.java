@@ -1,11 +1,13 @@
 package io.kvasir.replication;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The local replica of one group. No method blocks, and no future completes exceptionally.
 public interface ReplicatedLog {
@@ -21,6 +23,19 @@ public interface ReplicatedLog {
     /// read that starts after the result is linearizable. Concurrent calls share confirmations, and
     /// a leader with a lease needs none.
     CompletableFuture<ReadIndexResult> readBarrier();
+
+    /// Like [#readBarrier()], but queries no follower if this replica and the voter form a quorum.
+    /// Only a read that began before the vote was cast is linearizable.
+    default CompletableFuture<ReadIndexResult> readBarrier(ReadVote vote) {
+        return readBarrier();
+    }
+
+    /// On a follower: its vote for the reads that have arrived so far, and go to this node.
+    ///
+    /// @return null if the replica has stopped, or does not follow that node
+    default @Nullable ReadVote readVote(NodeId leader) {
+        return null;
+    }
 
     Leadership leadership();
 

@@ -14,6 +14,9 @@ public interface ReplicationMetrics {
     /// A confirmation round started for this many calls.
     default void barrierRound(GroupId group, int calls) {}
 
+    /// A [ReadVote] has confirmed the leader for one call, without a round.
+    default void barrierVoted(GroupId group) {}
+
     /// One message carried the heartbeats of this many groups.
     default void heartbeatsSent(int groups) {}
 

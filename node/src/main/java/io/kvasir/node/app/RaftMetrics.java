@@ -17,6 +17,7 @@ final class RaftMetrics implements ReplicationMetrics {
     private final Counter unknown;
     private final Timer barriers;
     private final Counter barriersFailed;
+    private final Counter barriersVoted;
     private final DistributionSummary barrierCalls;
     private final DistributionSummary heartbeats;
     private final DistributionSummary coalescedAppends;
@@ -36,6 +37,10 @@ final class RaftMetrics implements ReplicationMetrics {
         unknown = registry.counter("kvasir.raft.append.unknown");
         barriers = histogram(registry, "kvasir.raft.read.fence", "Latency of successful ReadIndex");
         barriersFailed = registry.counter("kvasir.raft.read.fence.failed");
+        barriersVoted =
+                Counter.builder("kvasir.raft.read.fence.voted")
+                        .description("Reads that the forwarding machine's vote confirmed")
+                        .register(registry);
         barrierCalls =
                 DistributionSummary.builder("kvasir.raft.read.fence.calls")
                         .description("Reads that shared one ReadIndex round")
@@ -93,6 +98,11 @@ final class RaftMetrics implements ReplicationMetrics {
     @Override
     public void barrierRound(GroupId group, int calls) {
         barrierCalls.record(calls);
+    }
+
+    @Override
+    public void barrierVoted(GroupId group) {
+        barriersVoted.increment();
     }
 
     @Override

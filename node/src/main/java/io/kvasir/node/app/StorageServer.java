@@ -4,6 +4,7 @@ import io.grpc.ServerInterceptor;
 import io.kvasir.model.cluster.Node;
 import io.kvasir.node.replica.MergeSteps;
 import io.kvasir.node.service.DiskReads;
+import io.kvasir.node.service.ForwardedVotes;
 import io.kvasir.node.service.RequestMetrics;
 import io.kvasir.node.service.SlowRequestWatch;
 import io.kvasir.node.service.StorageService;
@@ -16,6 +17,7 @@ import io.kvasir.runtime.rpc.RpcServer;
 import io.kvasir.runtime.trace.GrpcTracing;
 import io.kvasir.runtime.trace.Tracing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,13 +58,17 @@ final class StorageServer {
         var tracing =
                 Tracing.start(config.tracing(), "node", config.id().value()).map(runtime::own);
         List<ServerInterceptor> interceptors = List.copyOf(GrpcTracing.of(tracing));
+        List<ServerInterceptor> ofNetwork = new ArrayList<>(interceptors);
+        ofNetwork.add(
+                new ForwardedVotes(
+                        session -> runtime.tls().members().flatMap(tls -> tls.member(session))));
         rpc =
                 RpcServer.start(
                         network,
                         config.bind(),
                         runtime.port(STORAGE_PORT, config.storagePort()),
                         List.of(storage, transfers, runtime.inspection()),
-                        interceptors,
+                        ofNetwork,
                         StorageService.NEVER_BLOCKING,
                         Duration.ZERO,
                         runtime.tls().grpc());
@@ -72,6 +78,9 @@ final class StorageServer {
                 .map(port ->
                         port.serve(address, storage, interceptors, StorageService.NEVER_BLOCKING))
                 .ifPresent(runtime::own);
+        inProcess.ifPresent(port ->
+                port.setVoter((partition, leader) ->
+                        ForwardedVotes.cast(host.replicas(), partition, leader)));
         runtime.own(storage::closePipelines);
         runtime.directory().remember(STORAGE_PORT, rpc.port());
         node =

@@ -13,6 +13,7 @@ import io.kvasir.proto.internal.v1.PartitionRef;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ReadVote;
 import io.kvasir.runtime.trace.Trace;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The admission checks for every request: partition, cluster level, epoch, key range, leadership
 /// and staleness. Waiting never blocks a thread. A failed check throws `RejectedException` or fails
@@ -169,7 +171,7 @@ final class Access {
             ReadRequest request, List<KeyRange> ranges, IncomingCall caller) {
         return request.getConsistency() == Consistency.STRONG
                 ? leader(request.getPartition(), ranges, caller)
-                        .thenCompose(Access::afterBarrier)
+                        .thenCompose(replica -> afterBarrier(replica, ForwardedVotes.of(request)))
                         .thenApply(replica -> admitted(replica, 0, caller))
                 : replica(request.getPartition(), ranges, caller)
                         .thenCompose(replica ->
@@ -183,12 +185,20 @@ final class Access {
         return new Admitted(replica, stalenessMs);
     }
 
+    static CompletableFuture<Replica> afterBarrier(Replica replica) {
+        return afterBarrier(replica, null);
+    }
+
     /// Sets no timeout: ReadIndex ends by itself, and a timer per read would cost more than the
     /// rest of the read.
-    static CompletableFuture<Replica> afterBarrier(Replica replica) {
+    static CompletableFuture<Replica> afterBarrier(Replica replica, @Nullable ReadVote vote) {
         return Safeguard.READ_FENCE.isOff()
                 ? CompletableFuture.completedFuture(replica)
-                : Trace.timed("raft.read_index", replica.log().readBarrier())
+                : Trace.timed(
+                                "raft.read_index",
+                                vote == null
+                                        ? replica.log().readBarrier()
+                                        : replica.log().readBarrier(vote))
                         .thenApply(result -> {
                             if (result instanceof ReadIndexResult.Failed) {
                                 throw new RejectedException(StorageErrors.notLeader(replica));

@@ -4,6 +4,9 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.kvasir.model.batch.BatchScope;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.proto.internal.v1.ForwardedVote;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.node.Network;
 import io.kvasir.runtime.rpc.InProcessPort;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 
 /// The routing core's network, which runs on the same event loops that serve the router's clients.
 ///
@@ -37,6 +41,11 @@ record RoutedNetwork(
     @Override
     public boolean isLocal(String address) {
         return inProcess.filter(port -> port.isAt(address)).isPresent();
+    }
+
+    @Override
+    public @Nullable ForwardedVote vote(PartitionId partition, NodeId leader) {
+        return inProcess.isEmpty() ? null : inProcess.get().voter().vote(partition, leader);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.kvasir.replication.age;
 
 import io.kvasir.model.partition.ReplicaId;
+import io.kvasir.replication.ReadVote;
 import io.kvasir.replication.age.AgeFiles.Content;
 import io.kvasir.replication.age.AgeFiles.Row;
 import io.kvasir.replication.age.AgeReport.Pair;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The counters with which a Raft server and its peers notice that its disk was restored from a
 /// snapshot (decision 61).
@@ -81,6 +83,7 @@ public final class AgeLedger {
     }
 
     private final ReplicaId self;
+    private final String name;
     private final AgeFiles files;
     private final SequencedMap<ReplicaId, Peer> peers = new LinkedHashMap<>();
     private final CompletableFuture<String> verdict = new CompletableFuture<>();
@@ -99,6 +102,7 @@ public final class AgeLedger {
     ///   back. The ages then continue from it, far above any that rounds can have reached
     public AgeLedger(ReplicaId self, AgeFiles files, LongSupplier wallMillis) throws IOException {
         this.self = self;
+        this.name = self.toString();
         this.files = files;
         Optional<Content> intact = files.read(self);
         Content stored =
@@ -248,6 +252,21 @@ public final class AgeLedger {
     public synchronized boolean receive(String text) {
         List<Boolean> accepted = AgeReport.parse(text).stream().map(this::compare).toList();
         return (accepted.isEmpty() || accepted.getFirst()) && !isReverted();
+    }
+
+    /// Adds the ages toward a leader to a vote, which travels outside the calls between Raft ports.
+    ///
+    /// @return null if this disk has gone back, or has exchanged no ages with the leader
+    public synchronized @Nullable ReadVote vote(ReplicaId leader, long term) {
+        Peer peer = peers.get(leader);
+        return peer == null || isReverted() ? null : new ReadVote(name, term, peer.age, peer.seen);
+    }
+
+    /// Whether neither disk has gone back, as far as a vote's ages show. A vote convicts nobody,
+    /// because the term query that replaces it does.
+    public synchronized boolean accepts(ReplicaId voter, ReadVote vote) {
+        Peer peer = peers.get(voter);
+        return peer != null && !isReverted() && vote.age() >= peer.seen && vote.seen() <= peer.age;
     }
 
     /// Records for good that every server of the cluster reports its ages. One that does not was

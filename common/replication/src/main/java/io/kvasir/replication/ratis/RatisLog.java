@@ -1,6 +1,7 @@
 package io.kvasir.replication.ratis;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.AppendResult;
 import io.kvasir.replication.GroupId;
@@ -8,6 +9,7 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ReadVote;
 import io.kvasir.replication.ReplicaStatus;
 import io.kvasir.replication.ReplicatedLog;
 import io.kvasir.replication.ReplicatedLog.MembershipResult;
@@ -22,6 +24,7 @@ import io.kvasir.replication.ratis.leader.LeadershipTracker;
 import io.kvasir.replication.ratis.leader.PendingAppends;
 import io.kvasir.replication.ratis.leader.Quorum;
 import io.kvasir.replication.ratis.leader.Watchdog;
+import io.kvasir.replication.ratis.read.DecidingVoters;
 import io.kvasir.replication.ratis.read.ReadIndex;
 import io.kvasir.replication.ratis.read.ReadIndexQueries;
 import io.kvasir.replication.ratis.read.ReadLease;
@@ -73,6 +76,7 @@ final class RatisLog implements ReplicatedLog {
     private final FollowerTaps followers;
     private final ReadLease lease;
     private final ReadIndexQueries queries;
+    private final DecidingVoters deciding;
     private final ReadIndex barrier;
     private final CommitIndex commitIndex;
     private final FlushSchedule flush;
@@ -122,6 +126,7 @@ final class RatisLog implements ReplicatedLog {
                         config.stallTimeout().toNanos());
         this.commitIndex = new CommitIndex(self, followers);
         this.lease = new ReadLease(self, config.leases());
+        this.deciding = new DecidingVoters(self);
         this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms(), lease);
         this.flush = newFlushSchedule(state);
         this.purge = new LogPurge(group, flush, followers, context, () -> closing || stopped);
@@ -268,6 +273,20 @@ final class RatisLog implements ReplicatedLog {
     @Override
     public CompletableFuture<ReadIndexResult> readBarrier() {
         return barrier.call(System.nanoTime());
+    }
+
+    @Override
+    public CompletableFuture<ReadIndexResult> readBarrier(ReadVote vote) {
+        return barrier.call(System.nanoTime(), vote);
+    }
+
+    @Override
+    public @Nullable ReadVote readVote(NodeId leader) {
+        RaftServer.Division running = running();
+        ReplicaId followed = leadership.otherLeader().orElse(null);
+        return running == null || closing || followed == null || !followed.node().equals(leader)
+                ? null
+                : context.ages().vote(followed, running.getInfo().getCurrentTerm());
     }
 
     @Override
@@ -525,6 +544,14 @@ final class RatisLog implements ReplicatedLog {
         public long leaseNanos(long nowNanos) {
             RaftServer.Division running = division;
             return running == null ? 0 : lease.remainingNanos(running.getRaftConf(), nowNanos);
+        }
+
+        @Override
+        public boolean formsQuorumWith(ReadVote vote) {
+            RaftServer.Division running = division;
+            ReplicaId voter =
+                    running == null ? null : deciding.find(running.getRaftConf(), vote.voter());
+            return voter != null && context.ages().accepts(voter, vote);
         }
 
         @Override

@@ -94,6 +94,20 @@ final class AgeLedgerTest {
     }
 
     @Test
+    void acceptsNoVoteIfEitherDiskHasGoneBack() throws IOException {
+        byte[] snapshot = Files.readAllBytes(b.file);
+        run(2, a, b, c);
+        assertThat(a.ages.accepts(id("b"), b.ages.vote(id("a"), 1))).isTrue();
+
+        b.restore(snapshot);
+        assertThat(a.ages.accepts(id("b"), b.ages.vote(id("a"), 1))).isFalse();
+        assertThat(b.ages.accepts(id("a"), a.ages.vote(id("b"), 1))).isFalse();
+
+        assertThat(b.call(a)).isFalse();
+        assertThat(b.ages.vote(id("a"), 1)).isNull();
+    }
+
+    @Test
     void keepsTheVerdictAcrossARestart() throws IOException {
         Files.delete(b.file);
         b.restart();

@@ -5,8 +5,10 @@ import io.kvasir.replication.GroupId;
 import io.kvasir.replication.LogPosition;
 import io.kvasir.replication.Member;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ReadVote;
 import io.kvasir.replication.ReplicaStatus;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,6 +26,8 @@ import java.util.stream.IntStream;
 /// One Raft group of a trial, with its clients. They call every replica that believes that it
 /// leads, so a deposed leader gets every chance to acknowledge a write or serve a stale read.
 final class Group {
+    private static final int FORWARDED_MAX = 16;
+
     final GroupId id;
     final Ledger ledger;
     final Rules rules;
@@ -39,6 +44,9 @@ final class Group {
 
     /// The calls that have not ended, with the replica that owes the result.
     private final Map<Object, Call> calls = new ConcurrentHashMap<>();
+
+    /// The reads that are on their way to a leader, oldest first.
+    private final List<Supplier<CompletableFuture<ReadIndexResult>>> forwarded = new ArrayList<>();
 
     private long lastWrite;
 
@@ -128,6 +136,13 @@ final class Group {
             if (random.nextInt(4) == 0) {
                 var _ = read(leader);
             }
+            if (random.nextInt(2) == 0) {
+                forwarded.add(forward(leader, random));
+            }
+        }
+        // Most forwarded reads arrive at once, and some after elections and membership changes.
+        while (!forwarded.isEmpty() && (forwarded.size() > FORWARDED_MAX || random.nextBoolean())) {
+            var _ = forwarded.remove(random.nextInt(8) == 0 ? 0 : forwarded.size() - 1).get();
         }
     }
 
@@ -156,10 +171,36 @@ final class Group {
     }
 
     CompletableFuture<ReadIndexResult> read(Replica leader) {
+        return beginRead(leader, null).get();
+    }
+
+    /// Begins a read on the machine of any replica, which adds its vote: also one that is being
+    /// added, was removed, or runs on a reverted disk.
+    ///
+    /// @return delivers the read to the leader
+    Supplier<CompletableFuture<ReadIndexResult>> forward(Replica leader, RandomGenerator random) {
+        return beginRead(leader, servers.get(random.nextInt(servers.size())).replica(id));
+    }
+
+    private Supplier<CompletableFuture<ReadIndexResult>> beginRead(Replica leader, Replica voter) {
         long configuration =
                 leader.division().map(each -> each.getRaftConf().getLogEntryIndex()).orElse(-1L);
-        LongConsumer check = rules.reading(leader.id().toString(), configuration);
-        return track("a read", leader, leader.log.readBarrier())
+        String counted =
+                voter == null || isReverted.test(voter.id().toString())
+                        ? null
+                        : voter.id().toString();
+        LongConsumer check = rules.reading(leader.id().toString(), configuration, counted);
+        ReadVote vote = voter == null ? null : voter.log.readVote(leader.id().node());
+        return () ->
+                checked(
+                        leader,
+                        vote == null ? leader.log.readBarrier() : leader.log.readBarrier(vote),
+                        check);
+    }
+
+    private CompletableFuture<ReadIndexResult> checked(
+            Replica leader, CompletableFuture<ReadIndexResult> read, LongConsumer check) {
+        return track("a read", leader, read)
                 .whenComplete((result, _) -> {
                     if (result instanceof ReadIndexResult.Passed(long index) && leader.isAlive()) {
                         Journal.count("reads");

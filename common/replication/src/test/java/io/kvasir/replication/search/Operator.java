@@ -144,7 +144,7 @@ final class Operator {
             var transfer = leader.log.transferLeadership(to.member.replica());
             // The leader is deposed for a moment before it knows, which few other reads would meet.
             for (int i = random.nextInt(50); i > 0 && !transfer.isDone(); i--) {
-                var _ = group.read(leader);
+                var _ = i % 2 == 0 ? group.read(leader) : group.forward(leader, random).get();
                 Thread.sleep(1);
             }
             MembershipResult result = await(group.track("a transfer", leader, transfer));

@@ -29,7 +29,12 @@ final class ReplicationSearchIT {
 
         assertThat(Search.run(seed, time, failuresMax, Path.of("target/search"))).isEmpty();
 
-        assertThat(Journal.COUNTS).containsKeys("elections", "snapshots", "membership changes");
+        assertThat(Journal.COUNTS)
+                .containsKeys(
+                        "elections",
+                        "snapshots",
+                        "membership changes",
+                        "reads confirmed by a vote");
         if (time.compareTo(LONG_RUN) >= 0) {
             assertThat(Probe.values())
                     .as("probes that the run has missed")

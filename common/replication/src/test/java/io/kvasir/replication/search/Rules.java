@@ -296,8 +296,10 @@ final class Rules {
     /// Call before a read begins.
     ///
     /// @param configurationIndex that of the configuration which the replica uses
+    /// @param voter the replica that is about to vote for the read; null if there is none
     /// @return the check of the index at which the read has passed
-    synchronized LongConsumer reading(String leader, long configurationIndex) {
+    synchronized LongConsumer reading(String leader, long configurationIndex, String voter) {
+        long voterTerm = voter == null ? 0 : acceptor(voter).durableTerm();
         long begunNanos = System.nanoTime();
         Term first = logs.terms.get(lastTermOf(leader));
         long released = first.releasedRound;
@@ -308,6 +310,7 @@ final class Rules {
                                 term == first ? configurationIndex : -1,
                                 each ->
                                         each.equals(leader)
+                                                || (each.equals(voter) && voterTerm <= term.number)
                                                 || term.isConfirmedBy(each, begunNanos)
                                                 || term.isLeasedBy(
                                                         each,

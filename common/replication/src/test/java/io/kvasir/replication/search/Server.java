@@ -30,6 +30,14 @@ import java.util.function.ToIntFunction;
 
 /// One machine of a trial: a real replication server that restarts after each crash.
 final class Server {
+    private static final ReplicationMetrics COUNTS =
+            new ReplicationMetrics() {
+                @Override
+                public void barrierVoted(GroupId group) {
+                    Journal.count("reads confirmed by a vote");
+                }
+            };
+
     final int number;
     volatile Member member;
     final FaultyDisk disk;
@@ -172,9 +180,7 @@ final class Server {
                     new Wiretap(messages, next::isAlive, kind -> delayMillis.applyAsInt(kind));
             next.raft =
                     ScopedValue.where(Hooks.STARTING, wiretap)
-                            .call(() ->
-                                    new RatisReplicationServer(
-                                            config, next::failed, ReplicationMetrics.NONE));
+                            .call(() -> new RatisReplicationServer(config, next::failed, COUNTS));
             var _ = next.raft.ages().verdict().thenAccept(next::convicted);
             var _ = next.raft.reverted().thenRun(next::halted);
             trial.network.up(number, next.raft.port());

@@ -2,6 +2,9 @@ package io.kvasir.routing.node;
 
 import io.grpc.ManagedChannel;
 import io.kvasir.model.batch.BatchScope;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.proto.internal.v1.ForwardedVote;
 import io.kvasir.routing.rpc.BlockingWait;
 import io.kvasir.routing.rpc.TimeSource;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The source of a routing core's connections, threads, time and randomness.
 public interface Network extends TimeSource {
@@ -19,6 +23,12 @@ public interface Network extends TimeSource {
     /// Whether the node at this `host:port` runs in this process, and is called without a socket.
     default boolean isLocal(String address) {
         return false;
+    }
+
+    /// The vote of this process's replica for the strong reads that have arrived so far, which
+    /// saves the leader a round trip; null if there is none.
+    default @Nullable ForwardedVote vote(PartitionId partition, NodeId leader) {
+        return null;
     }
 
     /// The number of connections of a channel, among which it chooses by the calling thread.

@@ -14,6 +14,9 @@ import io.grpc.Status;
 import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.model.partition.PartitionId;
+import io.kvasir.proto.internal.v1.ForwardedVote;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A port on which the router of a process calls the storage service of the same process. Messages
 /// are passed as objects, without sockets, TLS or serialization.
@@ -41,11 +45,18 @@ import java.util.concurrent.TimeUnit;
 public final class InProcessPort {
     private static final long CLOSE_SECONDS_MAX = 5;
 
+    /// The source of the votes that this process's replicas add to strong reads.
+    public interface Voter {
+        /// @return null if there is no replica here that follows this leader
+        @Nullable ForwardedVote vote(PartitionId partition, NodeId leader);
+    }
+
     private record Connection(EventLoop thread, SocketAddress socket) {}
 
     private final NetworkThreads threads;
     private final List<Connection> connections;
     private volatile String address = "";
+    private volatile Voter voter = (_, _) -> null;
 
     /// @param threads must outlive the service and its callers
     public InProcessPort(NetworkThreads threads) {
@@ -65,6 +76,14 @@ public final class InProcessPort {
     /// Whether the service has, or last had, this `host:port` on the network.
     public boolean isAt(String address) {
         return this.address.equals(address);
+    }
+
+    public Voter voter() {
+        return voter;
+    }
+
+    public void setVoter(Voter voter) {
+        this.voter = voter;
     }
 
     /// Serves until the result is closed, which cancels the calls in flight.

@@ -9,6 +9,7 @@ import io.kvasir.proto.v1.MachineStatus.State;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// A lookup table from stored addresses to machines (decision 56). Raft and the partition map keep
@@ -53,6 +54,15 @@ record AddressBook(Map<String, List<Machine>> byName) {
                         .map(each ->
                                 new Entry(MachineAddresses.current(each).getHost(), each.getKey()))
                         .toList();
+    }
+
+    /// The id of the member with this key.
+    Optional<String> member(ByteString key) {
+        return byName.values().stream()
+                .flatMap(List::stream)
+                .filter(each -> each.getState() != State.REMOVED && each.getKey().equals(key))
+                .map(Machine::getId)
+                .findAny();
     }
 
     private static boolean hasPort(MachineAddress address, int port) {

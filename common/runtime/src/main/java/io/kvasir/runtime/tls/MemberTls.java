@@ -98,6 +98,11 @@ public final class MemberTls {
         }
     }
 
+    /// The id of the member at the other end of a connection, by its key.
+    public Optional<String> member(SSLSession session) {
+        return PinnedKeys.peer(session).flatMap(book::member);
+    }
+
     /// Sets the host to which [#OWN_HOST] leads.
     public void setOwnHost(String host) {
         byte[] key = material.chain().getFirst().getPublicKey().getEncoded();

@@ -1,8 +1,10 @@
 package io.kvasir.replication.ratis.read;
 
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ReadVote;
 import io.kvasir.replication.ReplicationMetrics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,12 +12,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Raft's ReadIndex protocol, which confirms leadership for a batch of reads per round. A round
 /// records the commit index, waits until a majority has responded to requests sent after that, and
 /// then waits until the index is applied. It needs no clocks: no responder knew a later term when
 /// it responded, so no later leader had been elected when the round began. A [ReadLease] proves the
 /// same without a round.
+///
+/// A call may bring a [ReadVote]: the term that a follower had after the call's reads arrived at
+/// its machine. If that is the leader's term and the two form a quorum, no later leader had been
+/// elected when those reads began, and the call only waits for the commit index. The vote may be
+/// arbitrarily old for any other call, so it confirms no round and no lease.
 ///
 /// Rounds overlap, so a read does not wait for the end of the previous one. A [BatchPacer] spreads
 /// them over the round trip, and the reads that arrive between two of them share the next.
@@ -38,6 +46,10 @@ public final class ReadIndex {
 
         /// The time for which no other leader can be elected; at most 0 without a lease.
         long leaseNanos(long nowNanos);
+
+        /// Whether the voter is another member, forms a quorum with this replica, and neither disk
+        /// has gone back in time.
+        boolean formsQuorumWith(ReadVote vote);
 
         /// Queries the followers for this round, unless they were already queried and `again` is
         /// false.
@@ -83,10 +95,14 @@ public final class ReadIndex {
     }
 
     public CompletableFuture<ReadIndexResult> call(long nowNanos) {
+        return call(nowNanos, null);
+    }
+
+    public CompletableFuture<ReadIndexResult> call(long nowNanos, @Nullable ReadVote vote) {
         Call call = new Call(new CompletableFuture<>(), nowNanos);
         long leaseNanos = leader.leaseNanos(nowNanos);
         String rejection = null;
-        Round leased = null;
+        Round confirmed = null;
         boolean begun = false;
         synchronized (lock) {
             long term = leader.readyTerm();
@@ -94,9 +110,9 @@ public final class ReadIndex {
                 rejection = "not the leader, or not ready";
             } else if (waiting >= CALLS_MAX) {
                 rejection = CALLS_MAX + " reads are waiting for ReadIndex";
-            } else if (leaseNanos > 0) {
+            } else if (leaseNanos > 0 || confirms(vote, term)) {
                 waiting++;
-                leased =
+                confirmed =
                         new Round(
                                 round,
                                 term,
@@ -104,7 +120,11 @@ public final class ReadIndex {
                                 nowNanos + waitNanos,
                                 List.of(call));
                 // If the lease is about to end, start a round without any calls to renew it.
-                begun = leaseNanos < ReadLease.NANOS / 4 && confirming.isEmpty() && begin(nowNanos);
+                begun =
+                        leaseNanos > 0
+                                && leaseNanos < ReadLease.NANOS / 4
+                                && confirming.isEmpty()
+                                && begin(nowNanos);
             } else {
                 waiting++;
                 gathering.add(call);
@@ -113,13 +133,22 @@ public final class ReadIndex {
         }
         if (rejection != null) {
             end(call, new ReadIndexResult.Failed(rejection), nowNanos);
-        } else if (leased != null) {
-            settle(leased, nowNanos);
+        } else if (confirmed != null) {
+            if (leaseNanos <= 0) {
+                metrics.barrierVoted(group);
+            }
+            settle(confirmed, nowNanos);
         }
         if (begun) {
             advance(nowNanos);
         }
         return call.future();
+    }
+
+    private boolean confirms(@Nullable ReadVote vote, long term) {
+        return vote != null
+                && (vote.term() == term || Safeguard.READ_VOTE_TERM.isOff())
+                && leader.formsQuorumWith(vote);
     }
 
     /// Begins a round for the gathered calls, or makes sure that a timer will.
@@ -154,12 +183,13 @@ public final class ReadIndex {
 
     /// Call when a follower has responded, a round has begun or the next is due.
     public void advance(long nowNanos) {
-        List<Round> confirmed = new ArrayList<>(2);
+        List<Round> confirmed;
         long wanted = -1;
         synchronized (lock) {
             if (confirming.isEmpty()) {
                 return;
             }
+            confirmed = new ArrayList<>();
             long reached = leader.confirmedRound();
             while (!confirming.isEmpty() && confirming.getFirst().number() <= reached) {
                 confirmed.add(removeOldestRound());
@@ -182,7 +212,8 @@ public final class ReadIndex {
             end(confirmed, new ReadIndexResult.Failed("leadership was lost"), nowNanos);
             return;
         }
-        if (leader.appliedIndex() < confirmed.index()) {
+        long applied = leader.appliedIndex();
+        if (applied < confirmed.index()) {
             synchronized (lock) {
                 applying.add(confirmed);
                 applyingFrom = applying.element().index();
@@ -194,7 +225,7 @@ public final class ReadIndex {
                 fail("leadership was lost");
             }
         } else {
-            end(confirmed, new ReadIndexResult.Passed(leader.appliedIndex()), nowNanos);
+            end(confirmed, new ReadIndexResult.Passed(applied), nowNanos);
         }
     }
 
@@ -218,9 +249,13 @@ public final class ReadIndex {
 
     /// Fails rounds that have timed out, and repeats queries in case a message was lost.
     public void tick(long nowNanos) {
-        List<Round> late = new ArrayList<>();
+        List<Round> late;
         long wanted = -1;
         synchronized (lock) {
+            if (waiting == 0 && confirming.isEmpty()) {
+                return;
+            }
+            late = new ArrayList<>();
             while (!confirming.isEmpty() && confirming.getFirst().deadlineNanos() - nowNanos <= 0) {
                 late.add(removeOldestRound());
             }

@@ -3,13 +3,12 @@ package io.kvasir.replication.ratis.read;
 import io.kvasir.replication.ratis.leader.FollowerTap;
 import io.kvasir.replication.ratis.leader.FollowerTaps;
 import io.kvasir.replication.ratis.read.TermService.LeaseRequest;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -55,32 +54,25 @@ public final class ReadIndexQueries {
         if (requested.getAndAccumulate(round, Math::max) >= round) {
             return;
         }
-        Collection<RaftPeer> members = configuration.getCurrentPeers();
+
         boolean plain =
                 configuration.getPreviousPeers().isEmpty() && configuration.getPeer(self) != null;
-        int enough = plain ? members.size() / 2 : Integer.MAX_VALUE;
-        if (query(term, round, enough, tap -> !plain || isOf(members, tap)) < enough) {
+        int enough = plain ? configuration.getCurrentPeers().size() / 2 : Integer.MAX_VALUE;
+        if (query(term, round, enough, tap -> !plain || configuration.getPeer(tap.peer()) != null)
+                < enough) {
             followers.demand(round, false);
         }
-    }
-
-    private static boolean isOf(Collection<RaftPeer> members, FollowerTap tap) {
-        return members.stream().anyMatch(member -> member.getId().equals(tap.peer()));
     }
 
     /// @return the number of followers queried, now or earlier
     private int query(long term, long round, int most, Predicate<FollowerTap> eligible) {
         long now = System.nanoTime();
-        List<FollowerTap> fastest =
-                followers.live().values().stream()
-                        .filter(eligible)
-                        .sorted(
-                                Comparator.comparingLong(
-                                        tap -> terms.delayNanos(tap.address(), now)))
-                        .toList();
+        List<FollowerTap> fastest = new ArrayList<>(followers.live().values());
+        fastest.sort(Comparator.comparingLong(tap -> terms.delayNanos(tap.address(), now)));
         int count = 0;
         for (FollowerTap tap : fastest) {
             if (count < most
+                    && eligible.test(tap)
                     && (!tap.beginQuery(round)
                             || query(tap, new Callback(tap, term, round, now)))) {
                 count++;

@@ -2,9 +2,11 @@ package io.kvasir.replication.ratis.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvasir.replication.ratis.read.DecidingVoters;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -13,6 +15,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.junit.jupiter.api.Test;
 
 final class QuorumTest {
+    private final DecidingVoters voters = new DecidingVoters(RaftPeerId.valueOf("a.disk"));
+
     private record Configuration(List<String> current, List<String> previous)
             implements RaftConfiguration {
         private static List<RaftPeer> peers(List<String> ids) {
@@ -51,6 +55,29 @@ final class QuorumTest {
                 new Configuration(current, previous),
                 RaftPeerId.valueOf("a"),
                 peer -> values.getOrDefault(peer.toString(), Long.MIN_VALUE));
+    }
+
+    @Test
+    void oneVoterDecidesOnlyIfItCompletesEveryMajority() {
+        assertThat(deciding("abc", "")).isEqualTo("bc");
+        assertThat(deciding("ab", "")).isEqualTo("b");
+        assertThat(deciding("abd", "abc")).isEqualTo("b");
+        assertThat(deciding("abcd", "abc")).isEmpty();
+        assertThat(deciding("abcde", "")).isEmpty();
+        assertThat(deciding("bcd", "")).isEmpty();
+        assertThat(voters.find(new Configuration(disks("abc"), List.of()), "b.wiped")).isNull();
+    }
+
+    private String deciding(String current, String previous) {
+        var configuration = new Configuration(disks(current), disks(previous));
+        return disks("abcde").stream()
+                .filter(id -> voters.find(configuration, id) != null)
+                .map(id -> id.substring(0, 1))
+                .collect(Collectors.joining());
+    }
+
+    private static List<String> disks(String nodes) {
+        return nodes.chars().mapToObj(node -> (char) node + ".disk").toList();
     }
 
     @Test

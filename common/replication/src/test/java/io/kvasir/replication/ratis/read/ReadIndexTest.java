@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReadIndexResult;
+import io.kvasir.replication.ReadVote;
 import io.kvasir.replication.ReplicationMetrics;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,11 @@ final class ReadIndexTest {
         @Override
         public long leaseNanos(long nowNanos) {
             return leaseUntil - nowNanos;
+        }
+
+        @Override
+        public boolean formsQuorumWith(ReadVote vote) {
+            return vote.voter().equals("deciding");
         }
 
         @Override
@@ -152,6 +158,53 @@ final class ReadIndexTest {
         leader.leaseUntil = ReadLease.NANOS;
         leader.term = 0;
         assertThat(barrier.call(0).join()).isInstanceOf(ReadIndexResult.Failed.class);
+    }
+
+    @Test
+    void voteSavesTheRoundButNotTheWaitForTheCommitIndex() {
+        assertThat(barrier.call(0, vote("deciding", 3)))
+                .isCompletedWithValue(new ReadIndexResult.Passed(10));
+
+        leader.commit = 11;
+        CompletableFuture<ReadIndexResult> call = barrier.call(0, vote("deciding", 3));
+        assertThat(call).isNotDone();
+        barrier.applied(11);
+        assertThat(call).isCompletedWithValue(new ReadIndexResult.Passed(11));
+        assertThat(leader.demanded).isEmpty();
+    }
+
+    @Test
+    void voteConfirmsNoOtherCall() {
+        CompletableFuture<ReadIndexResult> earlier = barrier.call(0);
+        assertThat(barrier.call(1, vote("deciding", 3))).isDone();
+        CompletableFuture<ReadIndexResult> later = barrier.call(2);
+        barrier.advance(3);
+
+        assertThat(List.of(earlier, later)).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void voteOfAnotherTermOrWithoutAQuorumNeedsARound() {
+        var calls =
+                Stream.of(vote("deciding", 2), vote("deciding", 4), vote("other", 3))
+                        .map(vote -> barrier.call(0, vote))
+                        .toList();
+        assertThat(calls).noneMatch(CompletableFuture::isDone);
+
+        leader.confirmed = barrier.round();
+        barrier.advance(1);
+        assertThat(calls).allMatch(call -> call.getNow(null) instanceof ReadIndexResult.Passed);
+    }
+
+    @Test
+    void voteNeedsAReadyLeader() {
+        leader.term = 0;
+        assertThat(barrier.call(0, vote("deciding", 0)).join())
+                .isInstanceOf(ReadIndexResult.Failed.class);
+    }
+
+    private static ReadVote vote(String voter, long term) {
+        return new ReadVote(voter, term, 0, 0);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.kvasir.proto.internal.v1.ChangedKeysRequest;
 import io.kvasir.proto.internal.v1.ChangedKeysResponse;
 import io.kvasir.proto.internal.v1.FeedRequest;
 import io.kvasir.proto.internal.v1.FeedResponse;
+import io.kvasir.proto.internal.v1.ForwardedVote;
 import io.kvasir.proto.internal.v1.ListLocksRequest;
 import io.kvasir.proto.internal.v1.ListLocksResponse;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
@@ -310,18 +311,30 @@ public final class PartitionCalls {
             boolean strong,
             Deadline deadline,
             int failures) {
-        return shareable(
-                partition,
+        Optional<NodeConnection> target =
                 strong
                         ? replicas.leader(partition, failures)
-                        : eventual(partition, recentWrites.affect(sent), failures),
+                        : eventual(partition, recentWrites.affect(sent), failures);
+        return shareable(
+                partition,
+                target,
                 new Outgoing<>(
                         pipelined(Pipeline.READ, failures),
-                        sent,
+                        strong && target.isPresent()
+                                ? withVote(partition, sent, target.get())
+                                : sent,
                         false,
                         strong,
                         ReadResponse::getError),
                 deadline);
+    }
+
+    /// A vote covers only the reads that arrived before it (decision 22). So it is cast for each
+    /// attempt, after merging, and no read may join the call afterwards.
+    private ReadRequest withVote(Partition partition, ReadRequest request, NodeConnection leader) {
+        ForwardedVote vote =
+                leader.isLocal() ? null : nodes.network().vote(partition.id(), leader.node().id());
+        return vote == null ? request : request.toBuilder().setVote(vote).build();
     }
 
     private Optional<NodeConnection> eventual(Partition partition, boolean written, int failures) {
