@@ -50,10 +50,12 @@ public final class BodyDecompressor {
     /// Returns the decompressed body.
     public Result plain(HttpRequest request) {
         String encoding = encoding(request);
+        if (encoding.isEmpty()) {
+            return new Plain(request.body(), 0);
+        }
         InputStream compressed = new ByteArrayInputStream(request.body().array());
         try {
             return switch (encoding) {
-                case "" -> new Plain(request.body(), 0);
                 case "gzip", "x-gzip" ->
                         decompress(new GZIPInputStream(compressed), request.body().length());
                 case "deflate" ->

@@ -75,7 +75,8 @@ final class BodyMemoryHandler extends ChannelDuplexHandler {
 
     private void begin(ChannelHandlerContext on, HttpRequest request) {
         long bytes = bytes(request);
-        if (memory.take(bytes, () -> on.executor().execute(() -> resume(on, bytes)))) {
+        if (bytes == 0
+                || memory.take(bytes, () -> on.executor().execute(() -> resume(on, bytes)))) {
             taken(on, bytes);
             on.fireChannelRead(request);
         } else {
@@ -90,9 +91,11 @@ final class BodyMemoryHandler extends ChannelDuplexHandler {
         if (request.decoderResult().isFailure()) {
             return 0;
         }
+        long declared = HttpUtil.getContentLength(request, -1L);
         long length =
-                HttpUtil.getContentLength(
-                        request, HttpUtil.isTransferEncodingChunked(request) ? bodyBytesMax : 0L);
+                declared < 0 && HttpUtil.isTransferEncodingChunked(request)
+                        ? bodyBytesMax
+                        : declared;
         return MemoryLimit.isLarge(length) && length <= bodyBytesMax ? length : 0;
     }
 

@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -67,10 +66,7 @@ final class Http2Streams extends Http2ConnectionHandler {
     private final MemoryLimit memory;
     private final UnsentResponses unsent;
 
-    /// Most response headers are unique, so HPACK indexing costs more than it saves. They are all
-    /// short, so the client's header size limit is ignored.
-    private final Http2HeadersEncoder headers =
-            new DefaultHttp2HeadersEncoder(Http2HeadersEncoder.ALWAYS_SENSITIVE, true);
+    private final HeaderBlocks headers = new HeaderBlocks();
 
     /// The flag that tells a stream's request that the stream has closed.
     private final Http2Connection.PropertyKey closed;
@@ -308,11 +304,9 @@ final class Http2Streams extends Http2ConnectionHandler {
         }
 
         @Override
-        public void onSettingsRead(ChannelHandlerContext on, Http2Settings settings)
-                throws Http2Exception {
-            @Nullable Long tableBytes = settings.headerTableSize();
-            if (tableBytes != null) {
-                headers.configuration().maxHeaderTableSize(tableBytes);
+        public void onSettingsRead(ChannelHandlerContext on, Http2Settings settings) {
+            if (settings.headerTableSize() != null) {
+                headers.tableSizeChanged();
             }
         }
 

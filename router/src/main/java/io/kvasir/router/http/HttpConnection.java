@@ -2,23 +2,25 @@ package io.kvasir.router.http;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.router.limit.UnsentResponses;
-import io.netty.buffer.ByteBufUtil;
+import io.kvasir.runtime.limit.MemoryLimit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.AttributeKey;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// The handler of one HTTP/1.1 connection. It processes requests sequentially, in arrival order.
 /// All of its code runs on the connection's event loop.
-final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final HttpReply NO_HOST =
@@ -42,9 +44,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /// Pipeline events other than requests.
     enum Event {
         /// The server is closing: finish the current request and accept no more.
-        SERVER_CLOSES,
-        /// A request's body exceeded the limit and was not read.
-        BODY_TOO_LONG
+        SERVER_CLOSES
     }
 
     /// The response in progress, if any. Processing continues after the client disconnects.
@@ -57,6 +57,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /// Pipelined requests. Reading pauses while there are any.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+    /// The request whose body is being received.
+    private io.netty.handler.codec.http.@Nullable HttpRequest head;
+
+    private byte[] body = Bytes.EMPTY.array();
+    private int bodyBytes;
+    private int bodyBytesExpected;
 
     private boolean responding;
     private boolean ending;
@@ -71,22 +78,59 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext on, FullHttpRequest request) {
+    protected void channelRead0(ChannelHandlerContext on, HttpObject message) {
         if (rejected) {
             return;
         }
-        if (request.decoderResult().isFailure()) {
-            int status = status(request.decoderResult().cause());
+        if (message.decoderResult().isFailure()) {
+            int status = status(message.decoderResult().cause());
             reject(on, new HttpReply(status, new LinkedHashMap<>(), Bytes.EMPTY));
+        } else if (message instanceof HttpContent content) {
+            append(on, content);
+        } else if (message instanceof io.netty.handler.codec.http.HttpRequest request) {
+            begin(on, request);
+        }
+    }
+
+    /// [BodyMemoryHandler] has reserved the memory of a large body. Others grow as they arrive.
+    private void begin(ChannelHandlerContext on, io.netty.handler.codec.http.HttpRequest request) {
+        long length = HttpUtil.getContentLength(request, 0L);
+        if (length > bodyBytesMax) {
+            reject(on, handler.rejectTooLong(bodyBytesMax));
+        } else {
+            head = request;
+            bodyBytesExpected = length == 0 ? bodyBytesMax : (int) length;
+            body = MemoryLimit.isLarge(length) ? new byte[bodyBytesExpected] : body;
+        }
+    }
+
+    private void append(ChannelHandlerContext on, HttpContent content) {
+        int more = content.content().readableBytes();
+        if (bodyBytes + more > bodyBytesMax) {
+            reject(on, handler.rejectTooLong(bodyBytesMax));
             return;
         }
-        boolean isProper =
-                !request.protocolVersion().equals(HttpVersion.HTTP_1_1)
-                        || request.headers().getAll(HttpHeaderNames.HOST).size() == 1;
-        waiting.add(
-                new Waiting(read(request, on.channel()), HttpUtil.isKeepAlive(request), isProper));
-        next(on);
-        on.channel().config().setAutoRead(waiting.isEmpty());
+        if (bodyBytes + more > body.length) {
+
+            body =
+                    Arrays.copyOf(
+                            body,
+                            Math.clamp(2L * body.length, bodyBytes + more, bodyBytesExpected));
+        }
+        content.content().readBytes(body, bodyBytes, more);
+        bodyBytes += more;
+        if (content instanceof LastHttpContent) {
+            waiting.add(received(on.channel()));
+            forgetBody();
+            next(on);
+            on.channel().config().setAutoRead(waiting.isEmpty());
+        }
+    }
+
+    private void forgetBody() {
+        head = null;
+        body = Bytes.EMPTY.array();
+        bodyBytes = 0;
     }
 
     private static int status(@Nullable Throwable unreadable) {
@@ -106,6 +150,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         rejected = true;
+        forgetBody();
         if (responding) {
             var _ = on.close();
             return;
@@ -115,25 +160,27 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .addListener(_ -> LingeringClose.begin(on.channel()));
     }
 
-    private static HttpRequest read(FullHttpRequest request, Channel channel) {
-        return HttpRequest.of(
-                request.method().name(),
-                request.uri(),
-                headers(request),
-                Bytes.ofOwned(ByteBufUtil.getBytes(request.content())),
-                RemoteEnd.of(channel),
-                () -> !channel.isActive());
-    }
-
-    private static SequencedMap<String, String> headers(FullHttpRequest request) {
+    private Waiting received(Channel channel) {
+        var sent = Objects.requireNonNull(head);
         SequencedMap<String, String> headers = new LinkedHashMap<>();
-        for (Map.Entry<String, String> header : request.headers()) {
-            headers.merge(
-                    header.getKey().toLowerCase(Locale.ROOT),
-                    header.getValue(),
-                    (first, more) -> first + "," + more);
+        int hosts = 0;
+        for (var each = sent.headers().iteratorCharSequence(); each.hasNext(); ) {
+            Map.Entry<CharSequence, CharSequence> header = each.next();
+            String name = header.getKey().toString();
+            hosts += name.equals("host") ? 1 : 0;
+            headers.merge(name, header.getValue().toString(), (first, more) -> first + "," + more);
         }
-        return headers;
+        HttpRequest request =
+                HttpRequest.of(
+                        sent.method().name(),
+                        sent.uri(),
+                        headers,
+                        Bytes.ofOwned(
+                                bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes)),
+                        RemoteEnd.of(channel),
+                        () -> !channel.isActive());
+        boolean isProper = hosts == 1 || !sent.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        return new Waiting(request, HttpUtil.isKeepAlive(sent), isProper);
     }
 
     private void next(ChannelHandlerContext on) {
@@ -189,8 +236,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             // The idle timeout exceeds any request's duration, so the client is idle or not
             // reading.
             var _ = on.close();
-        } else if (event == Event.BODY_TOO_LONG) {
-            reject(on, handler.rejectTooLong(bodyBytesMax));
+
         } else if (event == Event.SERVER_CLOSES) {
             ending = true;
             if (!responding) {

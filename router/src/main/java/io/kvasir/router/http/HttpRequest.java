@@ -3,7 +3,6 @@ package io.kvasir.router.http;
 import io.kvasir.model.Bytes;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ public record HttpRequest(
         BooleanSupplier isGone) {
 
     private static final Pattern SERVER =
-            Pattern.compile("https?://[^/?]*", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("^https?://[^/?]*", Pattern.CASE_INSENSITIVE);
 
     public HttpRequest(
             String method,
@@ -43,8 +42,7 @@ public record HttpRequest(
             Bytes body,
             RemoteEnd peer,
             BooleanSupplier isGone) {
-        Matcher server = SERVER.matcher(target);
-        String local = server.lookingAt() ? target.substring(server.end()) : target;
+        String local = target.startsWith("/") ? target : SERVER.matcher(target).replaceFirst("");
         String uri = local.startsWith("/") || local.equals(target) ? local : "/" + local;
         int query = uri.indexOf('?');
         return new HttpRequest(

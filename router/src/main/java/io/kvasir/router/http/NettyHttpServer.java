@@ -10,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -21,9 +20,9 @@ import java.net.SocketException;
 /// An HTTP server on Netty. It handles requests that arrive together without waking a thread for
 /// each.
 public final class NettyHttpServer implements HttpServer {
-    private static final int FIRST_LINE_BYTES_MAX = 64 * 1024;
+
     static final int HEADERS_BYTES_MAX = 64 * 1024;
-    private static final int CHUNK_BYTES_MAX = 64 * 1024;
+
     private static final int CONNECTIONS_BACKLOG = 4096;
     private static final int IDLE_SECONDS_MAX = 300;
 
@@ -80,15 +79,11 @@ public final class NettyHttpServer implements HttpServer {
                                 http1 ->
                                         http1.addLast(
                                                 new WriteCoalescer(),
-                                                new HttpRequestDecoder(
-                                                        FIRST_LINE_BYTES_MAX,
-                                                        HEADERS_BYTES_MAX,
-                                                        CHUNK_BYTES_MAX),
+                                                new RequestDecoder(),
                                                 // Encodes only interim responses.
                                                 new HttpResponseEncoder(),
                                                 new BodyMemoryHandler(memory, bodyBytesMax),
                                                 new ExpectContinueHandler(bodyBytesMax),
-                                                new RequestAggregator(bodyBytesMax),
                                                 new HttpConnection(handler, bodyBytesMax, unsent)),
                                 http2 ->
                                         http2.addLast(

@@ -2,16 +2,12 @@ package io.kvasir.router.http;
 
 import io.kvasir.router.limit.UnsentResponses;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// encoder allocates several buffers and promises per response, which costs a router 7% more CPU.
 final class ReplyFrames implements Http2RemoteFlowController.FlowControlled {
     private static final int BYTES_MAX = 32 * 1024;
-    private static final int HEADERS_BYTES = 256;
+
     private static final short NO_FLAGS = 0;
 
     private final Http2ConnectionHandler connection;
     private final Http2Stream stream;
-    private final Http2HeadersEncoder encoder;
-    private final ByteBuf body;
+    private final HeaderBlocks encoder;
+    private final HttpReply reply;
+    private final int bodyBytes;
     private final UnsentResponses.Reservation memory;
 
-    /// Null once written.
-    private @Nullable Http2Headers headers;
-
+    private boolean hasBegun;
+    private int writtenBytes;
     private @Nullable ChannelFuture written;
 
     /// @param encoder the connection's encoder for all responses
@@ -40,7 +36,7 @@ final class ReplyFrames implements Http2RemoteFlowController.FlowControlled {
     ReplyFrames(
             Http2ConnectionHandler connection,
             Http2Stream stream,
-            Http2HeadersEncoder encoder,
+            HeaderBlocks encoder,
             HttpReply reply,
             boolean hasBody,
             UnsentResponses.Reservation memory) {
@@ -48,13 +44,13 @@ final class ReplyFrames implements Http2RemoteFlowController.FlowControlled {
         this.connection = connection;
         this.stream = stream;
         this.encoder = encoder;
-        this.headers = Replies.http2(reply);
-        this.body = hasBody ? Unpooled.wrappedBuffer(reply.body().array()) : Unpooled.EMPTY_BUFFER;
+        this.reply = reply;
+        this.bodyBytes = hasBody ? reply.body().length() : 0;
     }
 
     @Override
     public int size() {
-        return body.readableBytes();
+        return bodyBytes - writtenBytes;
     }
 
     @Override
@@ -66,47 +62,44 @@ final class ReplyFrames implements Http2RemoteFlowController.FlowControlled {
         }
     }
 
-    private void write(ByteBuf out, int bytes) throws Http2Exception {
-        if (headers != null) {
-            ByteBuf block = Unpooled.buffer(HEADERS_BYTES);
-            encoder.encodeHeaders(stream.id(), headers, block);
-            headers = null;
+    private void write(ByteBuf out, int bytes) {
+        if (!hasBegun) {
+            hasBegun = true;
             stream.headersSent(false);
+            ReplyHead block = encoder.encode(reply);
             writeFrames(
                     out,
                     Http2FrameTypes.HEADERS,
-                    Http2FrameTypes.CONTINUATION,
-                    block,
-                    block.readableBytes(),
+                    block.bytes(),
+                    0,
+                    block.length(),
                     Http2Flags.END_HEADERS);
         }
+        short flags = bytes == size() ? Http2Flags.END_STREAM : NO_FLAGS;
         writeFrames(
                 out,
                 Http2FrameTypes.DATA,
-                Http2FrameTypes.DATA,
-                body,
-                bytes,
-                bytes == size() ? Http2Flags.END_STREAM : NO_FLAGS);
+                reply.body().array(),
+                writtenBytes,
+                writtenBytes + bytes,
+                flags);
+        writtenBytes += bytes;
     }
 
     /// Writes the payload in as many frames as the client's maximum frame size requires.
     private void writeFrames(
-            ByteBuf out, byte first, byte next, ByteBuf payload, int bytes, short lastFlags) {
+            ByteBuf out, byte first, byte[] payload, int from, int to, short lastFlags) {
         int frameBytesMax = connection.encoder().configuration().frameSizePolicy().maxFrameSize();
         byte type = first;
-        int left = bytes;
+        int at = from;
         do {
-            int length = Math.min(left, frameBytesMax);
-            left -= length;
-            Http2CodecUtil.writeFrameHeader(
-                    out,
-                    length,
-                    type,
-                    new Http2Flags(left == 0 ? lastFlags : NO_FLAGS),
-                    stream.id());
-            out.writeBytes(payload, length);
-            type = next;
-        } while (left > 0);
+            int length = Math.min(to - at, frameBytesMax);
+            Http2Flags flags = new Http2Flags(at + length == to ? lastFlags : NO_FLAGS);
+            Http2CodecUtil.writeFrameHeader(out, length, type, flags, stream.id());
+            out.writeBytes(payload, at, length);
+            at += length;
+            type = first == Http2FrameTypes.HEADERS ? Http2FrameTypes.CONTINUATION : first;
+        } while (at < to);
     }
 
     @Override

@@ -167,9 +167,46 @@ class NettyHttpServerTest {
     }
 
     @Test
+    void joinsChunksAndRejectsAnInvalidOne() throws Exception {
+        String head = "POST / HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n";
+        send(head + "3\r\nabc\r\n1\r\nd\r\n0\r\n\r\n");
+        Requested chunked = server.next();
+        assertThat(chunked.request().body()).isEqualTo(Bytes.utf8("abcd"));
+        chunked.respond();
+        assertThat(client.getInputStream().read()).isNotNegative();
+
+        send(head + "1\r\na\r\nno\r\n");
+
+        assertThat(rest()).contains("HTTP/1.1 400 Bad Request");
+        assertThat(server.hasNone()).isTrue();
+    }
+
+    @Test
+    void readsHeaderNamesThatChangeBetweenRequests() throws Exception {
+        String many = "X-Many: 1\r\n".repeat(30);
+        send(
+                get("/", "X-One: 1\r\n")
+                        + get("/", "X-Two: 2\r\n", "x-two: 3\r\n", many, "X-Last: 4\r\n"));
+        Requested first = server.next();
+        first.respond();
+
+        assertThat(first.request().headers()).isEqualTo(Map.of("host", "a", "x-one", "1"));
+        assertThat(server.next().request().headers())
+                .isEqualTo(
+                        Map.of(
+                                "host",
+                                "a",
+                                "x-two",
+                                "2,3",
+                                "x-many",
+                                "1" + ",1".repeat(29),
+                                "x-last",
+                                "4"));
+    }
+
+    @Test
     void formatsDayWithTwoDigits() {
-        assertThat(Replies.date(1_767_323_045).toString())
-                .isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
+        assertThat(Replies.date(1_767_323_045)).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
     }
 
     /// The body must not be parsed as the next request.
