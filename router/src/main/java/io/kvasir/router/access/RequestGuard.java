@@ -131,6 +131,11 @@ public final class RequestGuard implements Guard {
         return new Caller(accessKeyId, origin.operation(), deadline, this);
     }
 
+    /// Empty for a caller without credentials.
+    public String accessKeyId() {
+        return accessKeyId;
+    }
+
     /// Empty if the caller is not a known user.
     public String userName() {
         return user.isPresent() ? user.get().name() : "";

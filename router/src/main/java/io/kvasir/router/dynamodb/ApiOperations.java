@@ -44,6 +44,7 @@ import io.kvasir.streams.ChangeStreams;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ public final class ApiOperations {
                     "UpdateKinesisStreamingDestination");
 
     private final Map<String, ApiOperation> byName = new LinkedHashMap<>();
+    private final Map<String, ApiOperation> byTarget = new HashMap<>();
 
     private final Optional<RegionalCalls> regional;
     private final Function<Call, Namespace> namespaces;
@@ -82,6 +84,8 @@ public final class ApiOperations {
         this.namespaces = namespaces;
         this.unknown = unknown;
         operations.forEach(operation -> byName.put(operation.name(), operation));
+        byName.forEach(
+                (name, operation) -> byTarget.put(operation.service() + "." + name, operation));
     }
 
     /// Returns only the operations that do not need a cluster.
@@ -205,16 +209,7 @@ public final class ApiOperations {
 
     /// @param target the value of `X-Amz-Target`: the service version and the operation name
     public @Nullable ApiOperation atTarget(@Nullable String target) {
-        int dot = target == null ? -1 : target.indexOf('.');
-        if (target == null || dot < 0) {
-            return null;
-        }
-        @Nullable ApiOperation operation = find(target.substring(dot + 1));
-        return operation != null
-                        && operation.service().length() == dot
-                        && target.startsWith(operation.service())
-                ? operation
-                : null;
+        return target == null ? null : byTarget.get(target);
     }
 
     /// Returns the error for a target without an operation: either unsupported or unknown.

@@ -33,13 +33,13 @@ import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.router.limit.UnsentResponses.Reservation;
 import io.kvasir.routing.Guard;
-import io.kvasir.routing.limit.Allowance;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -137,7 +137,9 @@ public final class DynamoDbEndpoint implements HttpHandler {
                         ? handled(request, operation)
                         : CompletableFuture.completedFuture(request)
                                 .thenComposeAsync(taken -> handled(taken, operation), threads);
-        return reply.thenApply(done -> cors.allow(request, done));
+        return request.header("origin") == null
+                ? reply
+                : reply.thenApply(done -> cors.allow(request, done));
     }
 
     private CompletableFuture<HttpReply> handled(
@@ -160,54 +162,121 @@ public final class DynamoDbEndpoint implements HttpHandler {
             return done(
                     reply(403, "text/plain", ORIGIN_FORBIDDEN.getBytes(StandardCharsets.UTF_8)));
         }
-        return responded(request, operation, known ? mediaType : JSON);
+        return new Exchange(request, operation, known ? mediaType : JSON).run();
     }
 
     private static CompletableFuture<HttpReply> done(HttpReply reply) {
         return CompletableFuture.completedFuture(reply);
     }
 
-    private CompletableFuture<HttpReply> responded(
-            HttpRequest request, @Nullable ApiOperation operation, String replyType) {
-        long start = System.nanoTime();
-        CacheAge cacheAge = new CacheAge();
-        ResponseBudget.Reservation memory = limit.reservation();
-        CompletableFuture<HttpReply> response;
-        try {
-            response =
-                    admitted(request, operation, cacheAge, memory)
-                            .thenApply(body -> success(operation, replyType, body));
-        } catch (RuntimeException e) {
-            response = CompletableFuture.failedFuture(e);
+    /// One request to the API. It acquires its resources in `start`, and `end` releases those that
+    /// it got before it failed.
+    private final class Exchange {
+        private final HttpRequest request;
+        private final @Nullable ApiOperation operation;
+        private final String replyType;
+        private final long startNanos = System.nanoTime();
+        private final CacheAge cacheAge = new CacheAge();
+        private final ResponseBudget.Reservation memory = limit.reservation();
+        private boolean isAdmitted;
+        private BodyDecompressor.@Nullable Plain plain;
+        private Guard guard = Guard.NONE;
+
+        Exchange(HttpRequest request, @Nullable ApiOperation operation, String replyType) {
+            this.request = request;
+            this.operation = operation;
+            this.replyType = replyType;
         }
-        return response.handle(
-                        (success, thrown) -> {
-                            @Nullable DynamoDbError error =
-                                    thrown == null ? null : error(request, thrown);
-                            requests.ended(
-                                    operation == null ? "" : operation.name(),
-                                    error == null ? DONE : error.type().exceptionName(),
-                                    System.nanoTime() - start);
-                            return error == null
-                                    ? withAge(success, cacheAge)
-                                    : reply(error, replyType);
-                        })
-                .whenComplete((_, _) -> memory.close());
-    }
 
-    private HttpReply success(@Nullable ApiOperation operation, String contentType, byte[] body) {
-        Reservation memory =
-                operation != null && operation.cost() == ApiOperation.Cost.LARGE_READ
-                        ? unsent.tryAdd(body.length, () -> {})
-                                .orElseThrow(() -> ErrorMapping.exception(unsent.throttled()))
-                        : Reservation.NONE;
-        return new HttpReply(200, headers(contentType, body), Bytes.ofOwned(body), memory);
-    }
+        CompletableFuture<HttpReply> run() {
+            CompletableFuture<byte[]> response;
+            try {
+                response = start();
+            } catch (RuntimeException | Error e) {
+                response = CompletableFuture.failedFuture(e);
+            }
+            return response.handle(this::end);
+        }
 
-    private static HttpReply withAge(HttpReply reply, CacheAge age) {
-        age.millis()
-                .ifPresent(millis -> reply.headers().put(CacheAge.HEADER, Long.toString(millis)));
-        return reply;
+        private CompletableFuture<byte[]> start() {
+            try {
+                limit.enter();
+            } catch (RequestFailedException e) {
+                throw ErrorMapping.exception(e.failure());
+            }
+            isAdmitted = true;
+            String principal = operation == null ? "" : principal(request, operation);
+            plain = plain(request);
+            Bytes body = plain.body();
+            if (operation == null) {
+                if (!body.isEmpty() && !RequestReader.isJson(body.array())) {
+                    throw DynamoDbException.serialization("");
+                }
+                throw ApiOperations.none(request.header(TARGET));
+            }
+            Structure input = RequestReader.read(body.array(), operation.input());
+            operation.constraints().accept(input);
+            if (access.isPresent()) {
+                guard = guard(access.get(), request, operation, principal, input);
+            }
+            Call call =
+                    new Call(
+                            request.headers().getOrDefault("host", ""),
+                            principal,
+                            operation.name(),
+                            cacheAge,
+                            guard,
+                            () -> Authenticator.region(request),
+                            request.isGone(),
+                            memory);
+            return operations.handle(operation, input, body, call);
+        }
+
+        private HttpReply end(byte[] body, @Nullable Throwable thrown) {
+            if (plain != null) {
+                decompressor.giveBack(plain);
+            }
+            if (isAdmitted) {
+                limit.leave();
+            }
+            try {
+                @Nullable DynamoDbError error = thrown == null ? null : error(request, thrown);
+                guard.end(error == null ? DONE : error.type().exceptionName());
+                return error == null ? success(body) : failure(error);
+            } finally {
+                memory.close();
+            }
+        }
+
+        private HttpReply success(byte[] body) {
+            Reservation unread = Reservation.NONE;
+            if (operation != null && operation.cost() == ApiOperation.Cost.LARGE_READ) {
+                Optional<Reservation> counted = unsent.tryAdd(body.length, () -> {});
+                if (counted.isEmpty()) {
+                    return failure(ErrorMapping.exception(unsent.throttled()).error());
+                }
+                unread = counted.get();
+            }
+            SequencedMap<String, String> headers = headers(replyType, body);
+            OptionalLong age = cacheAge.millis();
+            if (age.isPresent()) {
+                headers.put(CacheAge.HEADER, Long.toString(age.getAsLong()));
+            }
+            report(DONE);
+            return new HttpReply(200, headers, Bytes.ofOwned(body), unread);
+        }
+
+        private HttpReply failure(DynamoDbError error) {
+            report(error.type().exceptionName());
+            return reply(error, replyType);
+        }
+
+        private void report(String outcome) {
+            requests.ended(
+                    operation == null ? "" : operation.name(),
+                    outcome,
+                    System.nanoTime() - startNanos);
+        }
     }
 
     /// A value that the data model rejects is the caller's error, wherever an operation builds it.
@@ -267,43 +336,6 @@ public final class DynamoDbEndpoint implements HttpHandler {
                 "The request's body is longer than the limit of " + bodyBytesMax + " bytes");
     }
 
-    private CompletableFuture<byte[]> admitted(
-            HttpRequest request,
-            @Nullable ApiOperation operation,
-            CacheAge cacheAge,
-            Allowance memory) {
-        try {
-            limit.enter();
-        } catch (RequestFailedException e) {
-            throw ErrorMapping.exception(e.failure());
-        }
-        CompletableFuture<byte[]> response;
-        try {
-            response = respond(request, operation, cacheAge, memory);
-        } catch (RuntimeException e) {
-            response = CompletableFuture.failedFuture(e);
-        }
-        return response.whenComplete((body, thrown) -> limit.leave());
-    }
-
-    private CompletableFuture<byte[]> respond(
-            HttpRequest request,
-            @Nullable ApiOperation operation,
-            CacheAge cacheAge,
-            Allowance memory) {
-        String principal = operation == null ? "" : principal(request, operation);
-        BodyDecompressor.Plain body = plain(request);
-        CompletableFuture<byte[]> response;
-        try {
-            response = respond(request, body.body(), operation, principal, cacheAge, memory);
-        } catch (RuntimeException e) {
-            response = CompletableFuture.failedFuture(e);
-        }
-        return body.takenBytes() == 0
-                ? response
-                : response.whenComplete((_, _) -> decompressor.giveBack(body));
-    }
-
     /// Returns the access key id that signed the request.
     private String principal(HttpRequest request, ApiOperation operation) {
         return switch (authenticator.authenticate(request)) {
@@ -330,71 +362,26 @@ public final class DynamoDbEndpoint implements HttpHandler {
         };
     }
 
-    private CompletableFuture<byte[]> respond(
+    private static RequestGuard guard(
+            AccessControl control,
             HttpRequest request,
-            Bytes body,
-            @Nullable ApiOperation operation,
+            ApiOperation operation,
             String principal,
-            CacheAge cacheAge,
-            Allowance memory) {
-        if (operation == null) {
-            if (!body.isEmpty() && !RequestReader.isJson(body.array())) {
-                throw DynamoDbException.serialization("");
-            }
-            throw ApiOperations.none(request.header(TARGET));
-        }
-        Structure input = RequestReader.read(body.array(), operation.input());
-        operation.constraints().accept(input);
-        String host = request.headers().getOrDefault("host", "");
-        Supplier<String> region = () -> Authenticator.region(request);
-        if (access.isEmpty()) {
-            return operations.handle(
-                    operation,
-                    input,
-                    body,
-                    new Call(
-                            host,
-                            principal,
-                            operation.name(),
-                            cacheAge,
-                            Guard.NONE,
-                            region,
-                            request.isGone(),
-                            memory));
-        }
-        RequestGuard guard;
+            Structure input) {
         try {
-            guard =
-                    access.get()
-                            .begin(
-                                    origin(request, operation),
-                                    principal,
-                                    Authenticator.sessionToken(request),
-                                    ConsumedCapacity.wanted(input).name());
+            RequestGuard guard =
+                    control.begin(
+                            origin(request, operation),
+                            principal,
+                            Authenticator.sessionToken(request),
+                            ConsumedCapacity.wanted(input).name());
+            guard.auditParameters(input::withoutItems);
+            return guard;
         } catch (RequestFailedException e) {
             throw e.failure().equals(AccessControl.SESSION_EXPIRED)
                     ? DynamoDbException.of(DynamoDbErrorType.EXPIRED_TOKEN, e.failure().message())
                     : ErrorMapping.exception(e.failure());
         }
-        guard.auditParameters(input::withoutItems);
-        return CompletableFuture.completedFuture(
-                        new Call(
-                                host,
-                                principal,
-                                operation.name(),
-                                cacheAge,
-                                guard,
-                                region,
-                                request.isGone(),
-                                memory))
-                .thenCompose(call -> operations.handle(operation, input, body, call))
-                .whenComplete((_, thrown) -> guard.end(thrown == null ? DONE : errorName(thrown)));
-    }
-
-    private static String errorName(Throwable thrown) {
-        return cause(thrown) instanceof DynamoDbException known
-                ? known.error().type().exceptionName()
-                : DynamoDbErrorType.INTERNAL_SERVER_ERROR.exceptionName();
     }
 
     private static Origin origin(HttpRequest request, ApiOperation operation) {
@@ -419,6 +406,9 @@ public final class DynamoDbEndpoint implements HttpHandler {
         if (contentType == null) {
             return "";
         }
+        if (contentType.equals(AMZ_JSON)) {
+            return AMZ_JSON;
+        }
         int parameters = contentType.indexOf(';');
         return (parameters < 0 ? contentType : contentType.substring(0, parameters))
                 .strip()
@@ -441,7 +431,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
     private SequencedMap<String, String> headers(String contentType, byte[] body) {
         CRC32 crc = new CRC32();
         crc.update(body);
-        SequencedMap<String, String> headers = new LinkedHashMap<>();
+        SequencedMap<String, String> headers = LinkedHashMap.newLinkedHashMap(3);
         headers.put("x-amzn-RequestId", requestIds.get());
         headers.put("x-amz-crc32", Long.toString(crc.getValue()));
         headers.put("Content-Type", contentType);

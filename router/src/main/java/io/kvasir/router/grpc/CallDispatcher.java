@@ -12,12 +12,12 @@ import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.Caller;
+import io.kvasir.routing.Guard;
 import io.kvasir.runtime.trace.GrpcTracing;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -136,47 +136,74 @@ public final class CallDispatcher {
     /// @param left the time until its deadline
     <R> void dispatch(String operation, Duration left, Work<R> work, Callback<R> callback) {
         long start = nanoTime.getAsLong();
-        CompletableFuture<R> reply;
         try {
             limit.enter();
         } catch (RuntimeException e) {
             end(operation, start, callback, null, e);
             return;
         }
-        ResponseBudget.Reservation memory = limit.reservation();
-        Work<R> reserved = caller -> work.start(caller.withAllowance(memory));
-        try {
-            reply =
-                    GrpcTracing.serve(
-                            operation, () -> start(operation, deadline(left), reserved), _ -> null);
-        } catch (RuntimeException e) {
-            reply = CompletableFuture.failedFuture(e);
-        }
-        var _ =
-                reply.whenComplete((value, thrown) -> {
-                    limit.leave();
-                    try {
-                        end(operation, start, callback, value, thrown);
-                    } finally {
-                        memory.close();
-                    }
-                });
+        new Admitted<>(operation, start, deadline(left), work, callback).run();
     }
 
-    private static <R> CompletableFuture<R> start(
-            String operation, Deadline deadline, Work<R> work) {
-        @Nullable Function<String, RequestGuard> guards = AccessInterceptor.GUARDS.get();
-        BooleanSupplier isGone = Context.current()::isCancelled;
-        if (guards == null) {
-            return work.start(Caller.anonymous(operation, deadline).goneWhen(isGone));
+    /// A request that holds a slot under the limit until it ends.
+    private final class Admitted<R> {
+        private final String operation;
+        private final long startNanos;
+        private final Deadline deadline;
+        private final Work<R> work;
+        private final Callback<R> callback;
+        private final ResponseBudget.Reservation memory = limit.reservation();
+        private Guard guard = Guard.NONE;
+
+        Admitted(
+                String operation,
+                long startNanos,
+                Deadline deadline,
+                Work<R> work,
+                Callback<R> callback) {
+            this.operation = operation;
+            this.startNanos = startNanos;
+            this.deadline = deadline;
+            this.work = work;
+            this.callback = callback;
         }
-        RequestGuard guard = guards.apply(operation);
-        return work.start(guard.caller(deadline).goneWhen(isGone))
-                .whenComplete((_, thrown) ->
-                        guard.end(
-                                thrown == null
-                                        ? RouterMetrics.DONE
-                                        : Errors.of(Errors.cause(thrown)).code().name()));
+
+        void run() {
+            CompletableFuture<R> reply;
+            try {
+                reply = GrpcTracing.serve(operation, this::start, _ -> null);
+            } catch (RuntimeException e) {
+                reply = CompletableFuture.failedFuture(e);
+            }
+            var _ = reply.whenComplete(this::ended);
+        }
+
+        private CompletableFuture<R> start() {
+            Context call = Context.current();
+            @Nullable Function<String, RequestGuard> guards = AccessInterceptor.GUARDS.get(call);
+            String principal = "";
+            if (guards != null) {
+                RequestGuard authenticated = guards.apply(operation);
+                principal = authenticated.accessKeyId();
+                guard = authenticated;
+            }
+            return work.start(
+                    new Caller(
+                            principal, operation, deadline, guard, call::isCancelled, "", memory));
+        }
+
+        private void ended(@Nullable R value, @Nullable Throwable thrown) {
+            limit.leave();
+            try {
+                guard.end(
+                        thrown == null
+                                ? RouterMetrics.DONE
+                                : Errors.of(Errors.cause(thrown)).code().name());
+                end(operation, startNanos, callback, value, thrown);
+            } finally {
+                memory.close();
+            }
+        }
     }
 
     private <R> void end(
