@@ -41,7 +41,7 @@ public final class EncodedSize {
         return bytes;
     }
 
-    private static int ofValue(ItemReader in) throws InvalidProtocolBufferException {
+    static int ofValue(ItemReader in) throws InvalidProtocolBufferException {
         return switch (in.type()) {
             case S, B -> in.length();
             case N -> ofNumber(in);

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
@@ -49,7 +50,11 @@ public final class ItemCodec {
 
     /// @throws InvalidArgumentException if the item is malformed
     public static Item fromBytes(ByteString bytes) {
-        Bytes item = BackingArray.of(bytes);
+        return decode(BackingArray.of(bytes));
+    }
+
+    /// @throws InvalidArgumentException if the item is malformed
+    public static Item decode(Bytes item) {
         try {
             return new Item(ItemReader.of(item).entries());
         } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
@@ -130,9 +135,12 @@ public final class ItemCodec {
 
     public static SequencedMap<String, AttributeValue> fromWire(
             Map<String, io.kvasir.proto.v1.AttributeValue> wire) {
-        LinkedHashMap<String, AttributeValue> values = new LinkedHashMap<>();
+        if (wire.isEmpty()) {
+            return FrozenMap.empty();
+        }
+        var values = new FrozenMap.Builder<AttributeValue>(wire.size());
         wire.forEach((name, value) -> values.put(name, fromWire(value)));
-        return values;
+        return values.build();
     }
 
     /// @throws InvalidArgumentException as for a whole item

@@ -5,13 +5,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +30,7 @@ public final class ItemReader {
     static final int VALUE_TAG = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private static final int LENGTH_BITS_MAX = 28;
+    private static final int LONG_DIGITS_MAX = 18;
     private static final @Nullable ValueType[] BY_TAG = new @Nullable ValueType[256];
 
     static {
@@ -39,8 +40,8 @@ public final class ItemReader {
     }
 
     private final byte[] bytes;
-    private final int limit;
-    private final ValueType container;
+    private int limit;
+    private ValueType container;
     private final int level;
 
     /// The offsets of the current element, with its tag and length.
@@ -58,6 +59,11 @@ public final class ItemReader {
 
     private int end;
     private ValueType type = ValueType.NULL;
+
+    /// Whether a length of the current element has more bytes than it needs.
+    private boolean isPadded;
+
+    private @Nullable ItemReader child;
 
     private ItemReader(byte[] bytes, int from, int limit, ValueType container, int level) {
         this.bytes = bytes;
@@ -106,6 +112,7 @@ public final class ItemReader {
             return false;
         }
         elementStart = elementEnd;
+        isPadded = false;
         enterField(ELEMENT_TAG, elementStart, limit);
         elementEnd = end;
         valueStart = start;
@@ -138,21 +145,32 @@ public final class ItemReader {
     ///
     /// @param name in UTF-8
     @Nullable ItemReader find(Bytes name) throws InvalidProtocolBufferException {
-        ItemReader found = null;
-        for (ItemReader rest = copy(); rest.next(); ) {
+        ItemReader rest = copy();
+        int found = -1;
+        while (rest.next()) {
             if (rest.isNamed(name)) {
-                found = rest.copy();
+                found = rest.elementStart;
             }
         }
-        return found;
+        if (found < 0) {
+            return null;
+        }
+        rest.elementEnd = found;
+        rest.next();
+        return rest;
     }
 
     /// Counts the remaining elements. This cursor does not move.
     int remaining() throws InvalidProtocolBufferException {
+        int currentStart = start;
+        int currentEnd = end;
         int count = 0;
-        for (ItemReader rest = copy(); rest.next(); ) {
+        for (int at = elementEnd; at < limit; at = end) {
+            enterField(ELEMENT_TAG, at, limit);
             count++;
         }
+        start = currentStart;
+        end = currentEnd;
         return count;
     }
 
@@ -197,6 +215,7 @@ public final class ItemReader {
         }
         require(next >= 0 && length <= to - at, "invalid field length");
         require(bytes[from] == tag, "unexpected field");
+        isPadded |= next == 0 && at > from + 2;
         start = at;
         end = at + length;
     }
@@ -216,12 +235,21 @@ public final class ItemReader {
         return type;
     }
 
-    /// Returns a cursor before the first element of the current map, list or set.
+    /// Returns a cursor before the first element of the current map, list or set. The next call
+    /// reuses that cursor, so a pass allocates one for each level.
     public ItemReader elements() throws InvalidProtocolBufferException {
         require(
                 level < Limits.NESTING_LEVELS_MAX || (type != ValueType.L && type != ValueType.M),
                 "it is nested too deeply");
-        return new ItemReader(bytes, start, end, type, level + 1);
+        if (child == null) {
+            child = new ItemReader(bytes, start, end, type, level + 1);
+        }
+        child.elementEnd = start;
+        child.limit = end;
+        child.container = type;
+        child.nameStart = 0;
+        child.nameEnd = 0;
+        return child;
     }
 
     public String name() throws InvalidProtocolBufferException {
@@ -233,8 +261,23 @@ public final class ItemReader {
         return Bytes.ofOwned(Arrays.copyOfRange(bytes, nameStart, nameEnd));
     }
 
-    int nameLength() {
+    public int nameOffset() {
+        return nameStart;
+    }
+
+    public int nameLength() {
         return nameEnd - nameStart;
+    }
+
+    boolean hasValidName() {
+        return nameStart < nameEnd
+                && nameLength() <= Limits.ATTRIBUTE_NAME_BYTES_MAX
+                && Utf8.validEnd(bytes, nameStart, nameEnd) == nameEnd;
+    }
+
+    /// Whether the current element has its name first, and its lengths in their shortest form.
+    boolean isFramedLikeWriter() {
+        return !isPadded && nameStart < valueStart;
     }
 
     /// @param name in UTF-8
@@ -246,7 +289,8 @@ public final class ItemReader {
         return bytes[start] != 0;
     }
 
-    /// The array that has the current string, number or binary at [#offset]. Do not modify it.
+    /// The array that has the current name at [#nameOffset], and the current string, number or
+    /// binary at [#offset]. Do not modify it.
     public byte[] array() {
         return bytes;
     }
@@ -265,7 +309,18 @@ public final class ItemReader {
     }
 
     public Decimal number() throws InvalidProtocolBufferException {
-        return Decimal.parse(text());
+        if (length() == 0 || length() > LONG_DIGITS_MAX) {
+            return Decimal.parse(text());
+        }
+        long whole = 0;
+        for (int i = start; i < end; i++) {
+            int digit = bytes[i] - '0';
+            if (digit < 0 || digit > 9) {
+                return Decimal.parse(text());
+            }
+            whole = 10 * whole + digit;
+        }
+        return Decimal.of(whole);
     }
 
     /// Whether the current number has the exponent of [StoredForm].
@@ -310,8 +365,9 @@ public final class ItemReader {
     }
 
     private <T> List<T> each(Pass<T> decode) throws InvalidProtocolBufferException {
-        List<T> decoded = new ArrayList<>();
-        for (ItemReader elements = elements(); elements.next(); ) {
+        ItemReader elements = elements();
+        List<T> decoded = new ArrayList<>(elements.remaining());
+        while (elements.next()) {
             decoded.add(decode.over(elements));
         }
         return decoded;
@@ -319,11 +375,11 @@ public final class ItemReader {
 
     /// Decodes the remaining entries.
     SequencedMap<String, AttributeValue> entries() throws InvalidProtocolBufferException {
-        SequencedMap<String, AttributeValue> entries = new LinkedHashMap<>();
+        var entries = new FrozenMap.Builder<AttributeValue>(remaining());
         while (next()) {
             entries.put(name(), value());
         }
-        return entries;
+        return entries.build();
     }
 
     /// Returns the current value as an encoded kvasir.v1.AttributeValue.

@@ -17,27 +17,52 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// A single-pass encoder of a kvasir.v1.Item. It writes the same bytes as the generated classes.
-final class ItemWriter {
+///
+/// Each `open` method returns an offset, which must be passed to [#close] after the content.
+public final class ItemWriter {
     private static final int SPARE_BYTES = 128;
+
+    /// Longer strings are encoded by the JDK, which is faster but allocates.
+    private static final int COPIED_CHARS_MAX = 2048;
 
     private final Function<Decimal, String> notation;
     private byte[] bytes;
     private int size;
 
+    /// Creates an encoder that writes numbers in plain digits.
+    public ItemWriter() {
+        this(0, Decimal::toString);
+    }
+
     ItemWriter(int expectedBytes, Function<Decimal, String> notation) {
-        this.bytes = new byte[expectedBytes + SPARE_BYTES];
+        this.bytes = ScratchBuffers.take();
         this.notation = notation;
+        reserve(expectedBytes);
     }
 
     /// Encodes an item with its numbers in plain digits.
     static Bytes encode(Item item) {
-        ItemWriter out = new ItemWriter(0, Decimal::toString);
+        ItemWriter out = new ItemWriter();
         item.attributes().forEach((name, value) -> out.entry(name, value, 1));
         return out.toBytes();
     }
 
-    Bytes toBytes() {
-        return Bytes.ofOwned(Arrays.copyOf(bytes, size));
+    /// Returns the result, and leaves the writer empty.
+    public Bytes toBytes() {
+        Bytes result = Bytes.ofOwned(Arrays.copyOf(bytes, size));
+        ScratchBuffers.giveBack(bytes);
+        bytes = Bytes.EMPTY.array();
+        size = 0;
+        return result;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /// Discards all that was written after the writer had the given [#size].
+    public void truncate(int earlierSize) {
+        size = earlierSize;
     }
 
     /// @throws InvalidArgumentException if the value is nested too deeply
@@ -54,8 +79,54 @@ final class ItemWriter {
         return entry;
     }
 
+    /// Starts a map entry whose name is in UTF-8. [#openEntryValue] must follow.
+    public int openEntry(byte[] name, int from, int to) {
+        int entry = open(ItemReader.ELEMENT_TAG);
+        field(ItemReader.NAME_TAG, name, from, to);
+        return entry;
+    }
+
+    /// Starts the kvasir.v1.AttributeValue of a map entry.
+    public int openEntryValue() {
+        return open(ItemReader.VALUE_TAG);
+    }
+
+    /// Starts a kvasir.v1.AttributeValue in a list.
+    public int openElement() {
+        return open(ItemReader.ELEMENT_TAG);
+    }
+
+    /// Starts the list or map of an open value.
+    public int openContainer(ValueType type) {
+        return open(type.tag);
+    }
+
+    /// Fills an open value with an encoded string, number or binary.
+    public void content(ValueType type, byte[] source, int from, int to) {
+        field(type.tag, source, from, to);
+    }
+
+    /// Fills an open value with a binary, and returns the buffer into which the caller must write
+    /// it: its bytes are the last before [#size].
+    public byte[] reserveBinary(int length) {
+        header(ValueType.B.tag, length);
+        reserve(length);
+        size += length;
+        return bytes;
+    }
+
+    /// Fills an open value.
+    public void content(AttributeValue value) {
+        content(value, 1);
+    }
+
     void value(int tag, AttributeValue value, int level) {
         int message = open(tag);
+        content(value, level);
+        close(message);
+    }
+
+    private void content(AttributeValue value, int level) {
         switch (value) {
             case AttributeValue.StringValue text -> text(ValueType.S.tag, text.value());
             case AttributeValue.NumberValue number -> number(ValueType.N.tag, number.value());
@@ -92,7 +163,6 @@ final class ItemWriter {
                             set.elements(),
                             element -> field(ItemReader.ELEMENT_TAG, element.array()));
         }
-        close(message);
     }
 
     private static int below(int level) {
@@ -151,12 +221,34 @@ final class ItemWriter {
     }
 
     private void text(int tag, String text) {
-        field(tag, text.getBytes(StandardCharsets.UTF_8));
+        if (text.length() > COPIED_CHARS_MAX || !ascii(tag, text)) {
+            field(tag, text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /// Writes a text only if it is ASCII.
+    private boolean ascii(int tag, String text) {
+        int before = size;
+        int length = text.length();
+        header(tag, length);
+        reserve(length);
+        int bits = 0;
+        for (int i = 0; i < length; i++) {
+            char c = text.charAt(i);
+            bits |= c;
+            bytes[size + i] = (byte) c;
+        }
+        size = bits < 0x80 ? size + length : before;
+        return bits < 0x80;
     }
 
     private void field(int tag, byte[] content) {
-        header(tag, content.length);
-        raw(content, 0, content.length);
+        field(tag, content, 0, content.length);
+    }
+
+    private void field(int tag, byte[] source, int from, int to) {
+        header(tag, to - from);
+        raw(source, from, to - from);
     }
 
     void raw(byte[] source, int offset, int length) {
@@ -174,7 +266,7 @@ final class ItemWriter {
     }
 
     /// Ends a nested message. Moving the few long ones costs less than measuring all beforehand.
-    void close(int start) {
+    public void close(int start) {
         int length = size - start;
         int more = CodedOutputStream.computeUInt32SizeNoTag(length) - 1;
         if (more > 0) {

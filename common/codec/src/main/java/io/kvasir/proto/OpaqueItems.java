@@ -57,7 +57,7 @@ public final class OpaqueItems {
         return ExchangeRequest.parseFrom(bytes);
     }
 
-    static boolean isOpaque(Item item) {
+    public static boolean isOpaque(Item item) {
         return !item.getUnknownFields()
                 .getField(Item.ATTRIBUTES_FIELD_NUMBER)
                 .getLengthDelimitedList()

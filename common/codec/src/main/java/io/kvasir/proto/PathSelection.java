@@ -2,6 +2,7 @@ package io.kvasir.proto;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Path;
 import io.kvasir.model.expression.PathStep;
@@ -9,6 +10,7 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
 import io.kvasir.model.item.Item;
+import io.kvasir.model.item.ItemSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A trie of the document paths that a request names, for working on an encoded item without
 /// decoding the rest of it. The paths may overlap.
@@ -28,8 +31,14 @@ public final class PathSelection {
     /// The placeholder, which is recognized by its identity.
     private static final AttributeValue SKIPPED = new AttributeValue.NullValue();
 
-    private final Map<String, PathSelection> entries = new HashMap<>();
-    private final Map<Integer, PathSelection> elements = new HashMap<>();
+    private Map<String, PathSelection> entries = Map.of();
+    private Map<Integer, PathSelection> elements = Map.of();
+
+    /// A bit for the UTF-8 length of each name in `entries`, modulo 64.
+    private long nameLengths;
+
+    /// One more than the highest index in `elements`.
+    private long indexEnd;
 
     /// Whether a path ends here.
     private boolean whole;
@@ -53,14 +62,31 @@ public final class PathSelection {
         PathSelection node = this;
         for (PathStep step : path.steps()) {
             parent = node;
-            node =
-                    step instanceof PathStep.Index(int index)
-                            ? node.elements.computeIfAbsent(index, absent -> new PathSelection())
-                            : node.entries.computeIfAbsent(
-                                    step.toString(), absent -> new PathSelection());
+            node = node.child(step);
         }
         node.whole = true;
         parent.wholeElements |= path.steps().getLast() instanceof PathStep.Index;
+    }
+
+    /// Most nodes are leaves, so each map is created with its first child.
+    private PathSelection child(PathStep step) {
+        if (step instanceof PathStep.Index(int index)) {
+            elements = elements.isEmpty() ? new HashMap<>(4) : elements;
+            indexEnd = Math.max(indexEnd, index + 1L);
+            return elements.computeIfAbsent(index, absent -> new PathSelection());
+        }
+        entries = entries.isEmpty() ? new HashMap<>(4) : entries;
+        nameLengths |= 1L << ItemSize.utf8Length(step.toString());
+        return entries.computeIfAbsent(step.toString(), absent -> new PathSelection());
+    }
+
+    /// Returns the current entry's name, unless its length shows that it is not selected.
+    private @Nullable String candidate(ItemReader in) throws InvalidProtocolBufferException {
+        return (nameLengths & 1L << in.nameLength()) == 0 ? null : in.name();
+    }
+
+    private @Nullable PathSelection element(int index) {
+        return index < indexEnd ? elements.get(index) : null;
     }
 
     /// Decodes the partial item.
@@ -82,22 +108,22 @@ public final class PathSelection {
 
     private SequencedMap<String, AttributeValue> decodeEntries(ItemReader in)
             throws InvalidProtocolBufferException {
-        SequencedMap<String, AttributeValue> decoded = new LinkedHashMap<>();
+        var decoded = new FrozenMap.Builder<AttributeValue>(entries.size());
         while (in.next()) {
-            String name = in.name();
-            PathSelection selected = entries.get(name);
-            if (selected != null) {
+            String name = candidate(in);
+            PathSelection selected = name == null ? null : entries.get(name);
+            if (name != null && selected != null) {
                 decoded.put(name, selected.decodeValue(in));
             }
         }
-        return decoded;
+        return decoded.build();
     }
 
     private List<AttributeValue> decodeElements(ItemReader in)
             throws InvalidProtocolBufferException {
-        List<AttributeValue> decoded = new ArrayList<>();
+        List<AttributeValue> decoded = new ArrayList<>(in.remaining());
         while (in.next()) {
-            PathSelection selected = elements.get(decoded.size());
+            PathSelection selected = element(decoded.size());
             if (selected == null) {
                 decoded.add(SKIPPED);
             } else {
@@ -117,9 +143,10 @@ public final class PathSelection {
         Map<String, AttributeValue> unwritten = new LinkedHashMap<>(updated);
         unwritten.keySet().retainAll(names);
         while (in.next()) {
-            String name = in.name();
-            PathSelection selected = names.contains(name) ? entries.get(name) : null;
-            if (selected == null) {
+            String name = candidate(in);
+            PathSelection selected =
+                    name != null && names.contains(name) ? entries.get(name) : null;
+            if (name == null || selected == null) {
                 in.copyElement(out);
                 continue;
             }
@@ -167,7 +194,7 @@ public final class PathSelection {
             PathSelection selected;
             do {
                 ItemReader.require(in.next(), "a name occurs twice");
-                selected = elements.get(index++);
+                selected = element(index++);
             } while (wholeElements && selected != null);
             if (selected == null) {
                 in.copyElement(out);

@@ -133,7 +133,7 @@ public final class StoredForm {
                 ItemReader.read(
                         stored,
                         in -> {
-                            ItemWriter out = new ItemWriter(0, Decimal::toString);
+                            ItemWriter out = new ItemWriter();
                             copier.copy(in, out);
                             return out.toBytes();
                         });

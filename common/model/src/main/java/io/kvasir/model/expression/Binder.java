@@ -7,26 +7,29 @@ import io.kvasir.model.expression.Operand.FunctionCall;
 import io.kvasir.model.expression.Operand.PathOperand;
 import io.kvasir.model.expression.Operand.ValuePlaceholder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// A resolver of name and value placeholders, which also collects the paths it binds.
 final class Binder {
     private final ExpressionKind kind;
     private final Substitutions substitutions;
-    private final List<Path> paths = new ArrayList<>();
+    private final OperandChecks checks;
+    private final List<Path> paths = new ArrayList<>(4);
 
     Binder(ExpressionKind kind, Substitutions substitutions) {
         this.kind = kind;
+        this.checks = new OperandChecks(kind::error);
         this.substitutions = substitutions;
     }
 
-    ExpressionKind kind() {
-        return kind;
+    OperandChecks checks() {
+        return checks;
     }
 
     /// Returns all paths bound so far.
     List<Path> paths() {
-        return paths;
+        return Collections.unmodifiableList(paths);
     }
 
     Path bind(Path path) {
@@ -35,17 +38,20 @@ final class Binder {
                     "The document path has too many nesting levels; nesting levels: "
                             + path.steps().size());
         }
-        List<PathStep> steps = new ArrayList<>(path.steps().size());
-        for (PathStep step : path.steps()) {
-            steps.add(
-                    switch (step) {
-                        case PathStep.Placeholder(String name) ->
-                                new PathStep.Attribute(substitutions.name(kind, name));
-                        case PathStep.Attribute attribute -> attribute;
-                        case PathStep.Index index -> index;
-                    });
+        Path bound = path;
+        List<PathStep> steps = path.steps();
+        PathStep[] resolved = null;
+        for (int i = 0; i < steps.size(); i++) {
+            if (steps.get(i) instanceof PathStep.Placeholder(String name)) {
+                if (resolved == null) {
+                    resolved = steps.toArray(new PathStep[steps.size()]);
+                }
+                resolved[i] = new PathStep.Attribute(substitutions.name(kind, name));
+            }
         }
-        Path bound = new Path(steps);
+        if (resolved != null) {
+            bound = new Path(List.of(resolved));
+        }
         paths.add(bound);
         return bound;
     }
@@ -77,8 +83,8 @@ final class Binder {
 
     /// Reports the first undefined name, before any value is checked.
     void requireNames(Path path) {
-        for (PathStep step : path.steps()) {
-            if (step instanceof PathStep.Placeholder(String name)) {
+        for (int i = 0; i < path.steps().size(); i++) {
+            if (path.steps().get(i) instanceof PathStep.Placeholder(String name)) {
                 substitutions.name(kind, name);
             }
         }

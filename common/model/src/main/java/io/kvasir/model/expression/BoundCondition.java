@@ -12,6 +12,7 @@ import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public final class BoundCondition {
     private final List<Path> paths;
 
     /// The values of each long IN, which a legacy filter can have thousands of.
-    private final IdentityHashMap<Condition, Set<AttributeValue>> hashed = new IdentityHashMap<>(0);
+    private @Nullable Map<Condition, Set<AttributeValue>> hashed;
 
     public BoundCondition(Condition condition, List<Path> paths) {
         this.condition = condition;
@@ -39,6 +40,7 @@ public final class BoundCondition {
         } else if (term instanceof Condition.In in
                 && in.candidates().size() > Limits.IN_OPERANDS_MAX
                 && in.candidates().stream().allMatch(Constant.class::isInstance)) {
+            hashed = hashed == null ? new IdentityHashMap<>() : hashed;
             hashed.put(
                     in,
                     in.candidates().stream()
@@ -84,7 +86,8 @@ public final class BoundCondition {
             }
             case Condition.In(Operand operand, List<Operand> candidates) -> {
                 @Nullable AttributeValue value = value(operand, item);
-                @Nullable Set<AttributeValue> constants = hashed.get(condition);
+                @Nullable Set<AttributeValue> constants =
+                        hashed == null ? null : hashed.get(condition);
                 if (constants != null) {
                     yield value != null && constants.contains(value);
                 }

@@ -32,7 +32,7 @@ public final class BoundUpdate {
     private final List<Path> paths;
 
     BoundUpdate(List<UpdateAction> actions, PathTree<Integer> tree, List<Path> paths) {
-        this.actions = List.copyOf(actions);
+        this.actions = actions;
         this.tree = tree;
         this.paths = paths;
     }
@@ -58,7 +58,11 @@ public final class BoundUpdate {
 
     /// Returns the paths that the update modifies.
     public List<Path> targets() {
-        return actions.stream().map(UpdateAction::path).toList();
+        Path[] targets = new Path[actions.size()];
+        for (int i = 0; i < targets.length; i++) {
+            targets[i] = actions.get(i).path();
+        }
+        return List.of(targets);
     }
 
     /// Returns all paths that the update reads or writes.
@@ -172,7 +176,7 @@ public final class BoundUpdate {
             int index = entry.getKey();
             boolean exists = index < elements.size();
             int upTo = exists ? index : elements.size();
-            changed.addAll(elements.subList(copied, upTo));
+            copy(elements, copied, upTo, changed);
             copied = exists ? index + 1 : upTo;
             @Nullable AttributeValue element =
                     changed(exists ? elements.get(index) : null, entry.getValue(), values);
@@ -180,8 +184,16 @@ public final class BoundUpdate {
                 changed.add(element);
             }
         }
-        changed.addAll(elements.subList(copied, elements.size()));
+        copy(elements, copied, elements.size(), changed);
         return new ListValue(changed);
+    }
+
+    /// `addAll` would copy the range twice.
+    private static void copy(
+            List<AttributeValue> source, int from, int to, List<AttributeValue> target) {
+        for (int i = from; i < to; i++) {
+            target.add(source.get(i));
+        }
     }
 
     private AttributeValue added(@Nullable AttributeValue old, AttributeValue value) {

@@ -34,7 +34,7 @@ public final class ConditionExpression {
     public BoundCondition bind(Substitutions substitutions) {
         Binder binder = new Binder(kind, substitutions);
         Condition bound = bind(condition, binder);
-        return new BoundCondition(bound, List.copyOf(binder.paths()));
+        return new BoundCondition(bound, binder.paths());
     }
 
     static Condition bind(Condition condition, Binder binder) {
@@ -55,7 +55,7 @@ public final class ConditionExpression {
                             new Condition.Or(bind(terms, binder));
                     case Condition.Not(Condition term) -> new Condition.Not(bind(term, binder));
                 };
-        new OperandChecks(binder.kind()::error).check(bound);
+        binder.checks().check(bound);
         return bound;
     }
 

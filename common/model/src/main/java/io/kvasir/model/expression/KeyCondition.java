@@ -1,6 +1,7 @@
 package io.kvasir.model.expression;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.Condition.Comparator;
 import io.kvasir.model.item.AttributeValue;
@@ -8,7 +9,6 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.table.ItemOrder;
 import io.kvasir.model.table.Table;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -53,8 +53,7 @@ public record KeyCondition(SequencedMap<String, Predicate> predicates) {
     }
 
     public KeyCondition {
-        predicates =
-                java.util.Collections.unmodifiableSequencedMap(new LinkedHashMap<>(predicates));
+        predicates = FrozenMap.copyOf(predicates);
     }
 
     /// Creates a key condition from the legacy parameters.

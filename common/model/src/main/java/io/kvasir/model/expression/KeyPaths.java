@@ -13,10 +13,22 @@ final class KeyPaths {
 
     /// Keys are scalars, so no path may descend into a table or index key.
     static void requireScalar(List<Path> paths, Table table) {
+        if (!hasNested(paths)) {
+            return;
+        }
         requireScalar(paths, ItemOrder.of(table).keyNames(), "Key");
         for (Index index : table.indexes()) {
             requireScalar(paths, new ItemOrder(table, Optional.of(index)).keyNames(), "IndexKey");
         }
+    }
+
+    private static boolean hasNested(List<Path> paths) {
+        for (int i = 0; i < paths.size(); i++) {
+            if (paths.get(i).isNested()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void requireScalar(List<Path> paths, List<String> keys, String role) {

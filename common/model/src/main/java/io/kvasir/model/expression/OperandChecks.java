@@ -76,23 +76,26 @@ final class OperandChecks {
         operands.forEach(operand -> requireOrdered("BETWEEN", operand));
         if (between.low() instanceof Constant(AttributeValue low)
                 && between.high() instanceof Constant(AttributeValue high)) {
-            String bounds =
-                    "; lower bound operand: AttributeValue: {"
-                            + Values.described(low)
-                            + "}, upper bound operand: AttributeValue: {"
-                            + Values.described(high)
-                            + "}";
+
             if (!low.typeName().equals(high.typeName())) {
                 throw fault.error(
                         "The BETWEEN operator requires same data type for lower and upper bounds"
-                                + bounds);
+                                + bounds(low, high));
             }
             if (Values.compare(low, high) > 0) {
                 throw fault.error(
                         "The BETWEEN operator requires upper bound to be greater than or equal to lower bound"
-                                + bounds);
+                                + bounds(low, high));
             }
         }
+    }
+
+    private static String bounds(AttributeValue low, AttributeValue high) {
+        return "; lower bound operand: AttributeValue: {"
+                + Values.described(low)
+                + "}, upper bound operand: AttributeValue: {"
+                + Values.described(high)
+                + "}";
     }
 
     void requireCounts(Operand operand) {

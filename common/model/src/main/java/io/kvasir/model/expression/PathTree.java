@@ -1,5 +1,7 @@
 package io.kvasir.model.expression;
 
+import io.kvasir.model.collection.FrozenMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -11,12 +13,22 @@ final class PathTree<T> {
     /// The end of a path (`leaf` is set), or an inner node with either attribute or index children.
     static final class Node<T> {
         private final Path firstPath;
-        private final SequencedMap<String, Node<T>> attributes = new LinkedHashMap<>(4);
-        private final TreeMap<Integer, Node<T>> indexes = new TreeMap<>();
+        private SequencedMap<String, Node<T>> attributes = FrozenMap.empty();
+        private SequencedMap<Integer, Node<T>> indexes = Collections.emptyNavigableMap();
         private @Nullable T leaf;
 
         private Node(Path firstPath) {
             this.firstPath = firstPath;
+        }
+
+        /// Most nodes are leaves, so each map is created with its first child.
+        private Node<T> child(PathStep step, Path path) {
+            if (step instanceof PathStep.Index(int index)) {
+                indexes = indexes.isEmpty() ? new TreeMap<>() : indexes;
+                return indexes.computeIfAbsent(index, at -> new Node<>(path));
+            }
+            attributes = attributes.isEmpty() ? new LinkedHashMap<>(4) : attributes;
+            return attributes.computeIfAbsent(step.toString(), name -> new Node<>(path));
         }
 
         @Nullable T leaf() {
@@ -34,7 +46,7 @@ final class PathTree<T> {
     }
 
     private final ExpressionKind kind;
-    private final SequencedMap<String, Node<T>> attributes = new LinkedHashMap<>();
+    private final SequencedMap<String, Node<T>> attributes = new LinkedHashMap<>(4);
     private @Nullable String overlap;
     private @Nullable String conflict;
 
@@ -61,11 +73,7 @@ final class PathTree<T> {
                 foundConflict(node.firstPath, path);
                 return;
             }
-            node =
-                    step instanceof PathStep.Index(int index)
-                            ? node.indexes.computeIfAbsent(index, at -> new Node<>(path))
-                            : node.attributes.computeIfAbsent(
-                                    step.toString(), name -> new Node<>(path));
+            node = node.child(step, path);
         }
         if (node.leaf != null || !node.attributes.isEmpty() || !node.indexes.isEmpty()) {
             foundOverlap(node.firstPath, path);

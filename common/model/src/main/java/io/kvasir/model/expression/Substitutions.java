@@ -5,7 +5,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.ItemSize;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,11 +20,15 @@ public final class Substitutions {
 
     private final Map<String, String> names;
     private final Map<String, AttributeValue> values;
-    private final Set<String> used = new LinkedHashSet<>();
+    private final Set<String> used;
 
     private Substitutions(Map<String, String> names, Map<String, AttributeValue> values) {
         this.names = names;
         this.values = values;
+        this.used =
+                names.isEmpty() && values.isEmpty()
+                        ? Set.of()
+                        : HashSet.newHashSet(names.size() + values.size());
     }
 
     /// Returns empty definitions, for expressions without placeholders.
@@ -149,8 +153,10 @@ public final class Substitutions {
     ///
     /// @throws InvalidArgumentException if a placeholder is defined but unused
     public void requireAllUsed() {
-        requireUsed(NAMES, names.keySet());
-        requireUsed(VALUES, values.keySet());
+        if (used.size() < names.size() + values.size()) {
+            requireUsed(NAMES, names.keySet());
+            requireUsed(VALUES, values.keySet());
+        }
     }
 
     private void requireUsed(String parameter, Set<String> keys) {

@@ -45,14 +45,14 @@ public final class UpdateExpression {
         }
         PathTree<Integer> tree = BoundUpdate.tree(bound);
         bound.forEach(UpdateExpression::requireOperandType);
-        OperandChecks checks = new OperandChecks(ExpressionKind.UPDATE::error);
+        OperandChecks checks = binder.checks();
         for (UpdateAction action : bound) {
             if (action instanceof UpdateAction.Set set) {
                 checks.requireCounts(set.value());
                 checks.requireTypes(set.value());
             }
         }
-        return new BoundUpdate(bound, tree, List.copyOf(binder.paths()));
+        return new BoundUpdate(bound, tree, binder.paths());
     }
 
     private static UpdateAction bind(UpdateAction action, Binder binder) {

@@ -1,12 +1,12 @@
 package io.kvasir.model.item;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
@@ -42,7 +42,7 @@ public sealed interface AttributeValue {
 
     record MapValue(SequencedMap<String, AttributeValue> entries) implements AttributeValue {
         public MapValue {
-            entries = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(entries));
+            entries = FrozenMap.copyOf(entries);
         }
     }
 

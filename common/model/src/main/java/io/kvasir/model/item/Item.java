@@ -1,6 +1,6 @@
 package io.kvasir.model.item;
 
-import java.util.Collections;
+import io.kvasir.model.collection.FrozenMap;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// Item user = key.with("Born", AttributeValue.of(1815));
 /// ```
 public record Item(SequencedMap<String, AttributeValue> attributes) {
-    public static final Item EMPTY = new Item(new LinkedHashMap<>());
+    public static final Item EMPTY = new Item(FrozenMap.empty());
 
     public Item {
-        attributes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(attributes));
+        attributes = FrozenMap.copyOf(attributes);
     }
 
     public static Item of(String name, AttributeValue value) {
-        LinkedHashMap<String, AttributeValue> attributes = new LinkedHashMap<>();
-        attributes.put(name, value);
-        return new Item(attributes);
+        return new Item(new FrozenMap.Builder<AttributeValue>(1).put(name, value).build());
     }
 
     /// Returns the value of an attribute, or null if the item lacks it.
@@ -35,9 +33,9 @@ public record Item(SequencedMap<String, AttributeValue> attributes) {
 
     /// Returns a copy with one attribute added or replaced.
     public Item with(String name, AttributeValue value) {
-        LinkedHashMap<String, AttributeValue> changed = new LinkedHashMap<>(attributes);
-        changed.put(name, value);
-        return new Item(changed);
+        var changed = new FrozenMap.Builder<AttributeValue>(attributes.size() + 1);
+        attributes.forEach(changed::put);
+        return new Item(changed.put(name, value).build());
     }
 
     /// Returns a copy without one attribute.

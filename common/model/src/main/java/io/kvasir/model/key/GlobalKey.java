@@ -28,37 +28,44 @@ public final class GlobalKey {
     /// Returns an item's global key. `sortKey` is in order-preserving form, and empty if the table
     /// has no sort key.
     public static Bytes of(KeyspaceId keyspace, Bytes partitionKey, Bytes sortKey) {
-        return itemCollection(keyspace, partitionKey).concat(sortKey);
+        int prefix = KEYSPACE_BYTES + HASH_BYTES;
+        byte[] key = closed(partitionKey, prefix, sortKey.length());
+        ByteBuffer.wrap(key)
+                .putInt(keyspace.value())
+                .putLong(HASH.hashBytesToLong(partitionKey.array()));
+        System.arraycopy(sortKey.array(), 0, key, key.length - sortKey.length(), sortKey.length());
+        return Bytes.ofOwned(key);
     }
 
     /// Returns the key prefix of an item collection.
     public static Bytes itemCollection(KeyspaceId keyspace, Bytes partitionKey) {
-        Bytes closed = closed(partitionKey);
-        return Bytes.ofOwned(
-                ByteBuffer.allocate(KEYSPACE_BYTES + HASH_BYTES + closed.length())
-                        .putInt(keyspace.value())
-                        .putLong(HASH.hashBytesToLong(partitionKey.array()))
-                        .put(closed.array())
-                        .array());
+        return of(keyspace, partitionKey, Bytes.EMPTY);
     }
 
     /// Escapes and terminates bytes, preserving their order: 00 becomes 00 FF, and 00 01 is the
     /// terminator.
     public static Bytes closed(Bytes plain) {
+        return Bytes.ofOwned(closed(plain, 0, 0));
+    }
+
+    /// Leaves the given numbers of bytes free before and after the result.
+    private static byte[] closed(Bytes plain, int before, int after) {
         byte[] raw = plain.array();
         int zeros = 0;
         for (byte b : raw) {
             zeros += b == ESCAPE ? 1 : 0;
         }
-        ByteBuffer closed = ByteBuffer.allocate(raw.length + zeros + END_BYTES);
+        byte[] closed = new byte[before + raw.length + zeros + END_BYTES + after];
+        int at = before;
         for (byte b : raw) {
-            closed.put(b);
+            closed[at++] = b;
             if (b == ESCAPE) {
-                closed.put(ESCAPED_ZERO);
+                closed[at++] = ESCAPED_ZERO;
             }
         }
-        closed.put(ESCAPE).put(END);
-        return Bytes.ofOwned(closed.array());
+        closed[at] = ESCAPE;
+        closed[at + 1] = END;
+        return closed;
     }
 
     /// Returns the offset after the terminator of the escaped value that starts at `from`.

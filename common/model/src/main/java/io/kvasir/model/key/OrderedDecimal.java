@@ -70,21 +70,17 @@ public final class OrderedDecimal {
         return Math.floorDiv(value.precision() - value.scale() - 1, 2);
     }
 
+    /// The last pair is never zero, because a [Decimal] has no trailing zeros.
     private static byte[] pairs(BigDecimal value) {
-        int exponent = value.precision() - value.scale() - 1;
-        String digits = value.unscaledValue().abs().toString();
+        String digits = value.scaleByPowerOfTen(value.scale()).abs().toPlainString();
         // An even exponent means that the first pair holds one digit: 5.2 is 05.20.
-        String aligned = Math.floorMod(exponent, 2) == 0 ? "0" + digits : digits;
-        String padded = aligned.length() % 2 == 0 ? aligned : aligned + "0";
-        byte[] pairs = new byte[padded.length() / 2];
-        for (int i = 0; i < pairs.length; i++) {
-            int pair = (padded.charAt(2 * i) - '0') * 10 + (padded.charAt(2 * i + 1) - '0');
-            pairs[i] = (byte) (pair + 1);
+        int skipped = Math.floorMod(value.precision() - value.scale(), 2);
+        byte[] pairs = new byte[(skipped + digits.length() + 1) / 2];
+        Arrays.fill(pairs, (byte) 1);
+        for (int i = 0; i < digits.length(); i++) {
+            int place = skipped + i;
+            pairs[place / 2] += (byte) ((digits.charAt(i) - '0') * (place % 2 == 0 ? 10 : 1));
         }
-        int used = pairs.length;
-        while (used > 1 && pairs[used - 1] == 1) {
-            used--;
-        }
-        return Arrays.copyOf(pairs, used);
+        return pairs;
     }
 }

@@ -10,6 +10,7 @@ import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import io.kvasir.model.key.KeyType;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Conversions between a table's key attributes and global keys.
@@ -22,6 +23,11 @@ public final class ItemKeys {
     ///
     /// @throws InvalidArgumentException if a key attribute is missing, mistyped, empty or too long
     public static Bytes ofItem(Table table, Item item) {
+        return ofItem(table, item::get);
+    }
+
+    /// Like [#ofItem(Table, Item)], for attributes that are looked up by name.
+    public static Bytes ofItem(Table table, Function<String, @Nullable AttributeValue> item) {
         KeySchema schema = table.keySchema();
         Bytes partitionKey = partitionKey(schema, required(item, schema.partitionKey()));
         Bytes sortKey = Bytes.EMPTY;
@@ -41,7 +47,9 @@ public final class ItemKeys {
             throw noMatch();
         }
         requireType(key, table.keySchema().partitionKey());
-        table.keySchema().sortKey().ifPresent(attribute -> requireType(key, attribute));
+        if (expected == 2) {
+            requireType(key, table.keySchema().sortKey().orElseThrow());
+        }
         return ofItem(table, key);
     }
 
@@ -113,8 +121,9 @@ public final class ItemKeys {
         return key.with(sort.name(), GlobalKey.value(sort.type(), GlobalKey.sortKeyOf(globalKey)));
     }
 
-    private static AttributeValue required(Item item, KeyAttribute attribute) {
-        @Nullable AttributeValue value = item.get(attribute.name());
+    private static AttributeValue required(
+            Function<String, @Nullable AttributeValue> item, KeyAttribute attribute) {
+        @Nullable AttributeValue value = item.apply(attribute.name());
         if (value == null) {
             throw new InvalidArgumentException(
                     AttributeValue.INVALID

@@ -17,15 +17,7 @@ public record TableName(String value) implements Comparable<TableName> {
                             + value.length());
         }
         for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            boolean allowed =
-                    (c >= 'a' && c <= 'z')
-                            || (c >= 'A' && c <= 'Z')
-                            || (c >= '0' && c <= '9')
-                            || c == '_'
-                            || c == '.'
-                            || c == '-';
-            if (!allowed) {
+            if (!isAllowed(value.charAt(i))) {
                 throw new InvalidArgumentException(
                         "TableName '"
                                 + value
@@ -34,6 +26,16 @@ public record TableName(String value) implements Comparable<TableName> {
                                 + i);
             }
         }
+    }
+
+    /// Whether a name may have this character.
+    public static boolean isAllowed(char c) {
+        return (c >= 'a' && c <= 'z')
+                || (c >= 'A' && c <= 'Z')
+                || (c >= '0' && c <= '9')
+                || c == '_'
+                || c == '.'
+                || c == '-';
     }
 
     @Override

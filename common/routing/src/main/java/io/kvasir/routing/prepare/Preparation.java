@@ -7,7 +7,6 @@ import io.kvasir.model.expression.BoundUpdate;
 import io.kvasir.model.expression.ExpressionKind;
 import io.kvasir.model.expression.Substitutions;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.item.ItemValidator;
 import io.kvasir.model.table.IndexValues;
 import io.kvasir.model.table.IndexValues.Source;
 import io.kvasir.model.table.ItemKeys;
@@ -26,6 +25,7 @@ import io.kvasir.routing.execute.KeyWrite;
 import io.kvasir.routing.execute.step.StepPart;
 import io.kvasir.routing.request.BatchWrite;
 import io.kvasir.routing.request.DeleteItem;
+import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.ReadOptions;
@@ -89,20 +89,20 @@ public final class Preparation {
 
     public KeyWrite put(Table table, PutItem request) {
         KeyWrite put = unindexed(table, request);
-        IndexValues.require(Source.ITEM, table.indexes(), request.item().item()::get);
+        IndexValues.require(Source.ITEM, table.indexes(), request.item()::get);
         return put;
     }
 
     /// Prepares a put without validating index keys.
     private KeyWrite unindexed(Table table, PutItem request) {
         requireReturn(request.options(), "ReturnValues can only be ALL_OLD or NONE");
-        Item item = request.item().item();
-        Bytes key = ItemKeys.ofItem(table, item);
+        EncodedItem item = request.item();
+        Bytes key = ItemKeys.ofItem(table, item::get);
         requireCondition(table, request.options());
         Put put =
                 Put.newBuilder()
-                        .setSizeBytes((int) ItemValidator.requireItem(item))
-                        .setItem(request.item().bytes())
+                        .setSizeBytes((int) item.requireValid())
+                        .setItem(item.bytes())
                         .build();
         return new KeyWrite(key, operation(table, key, request.options()).setPut(put).build());
     }
@@ -171,7 +171,7 @@ public final class Preparation {
     public StepPart action(Table table, TransactWrite.Action action) {
         return switch (action) {
             case TransactWrite.Action.Put put -> {
-                Item item = put.request().item().item();
+                EncodedItem item = put.request().item();
                 IndexValues.requireSome(Source.ITEM, table.indexes(), item::get);
                 yield part(unindexed(table, exact(put.request())), false);
             }

@@ -1,10 +1,9 @@
 package io.kvasir.routing.request;
 
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.expression.Grammar;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.ItemValidator;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The placeholder values for all expressions of one request.
@@ -18,10 +17,10 @@ public record Substitutions(
     public static final Substitutions NONE = new Substitutions(Map.of(), Map.of());
 
     public Substitutions {
-        names = Collections.unmodifiableMap(new LinkedHashMap<>(names));
-        values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
+        names = FrozenMap.copyOf(names);
+        values = FrozenMap.copyOf(values);
         // A node could not parse a value that is nested too deeply, which would fail a whole batch.
-        values.values().forEach(ItemValidator::requireValue);
+        values.forEach((name, value) -> ItemValidator.requireValue(value));
     }
 
     public Substitutions(Map<String, String> names, Map<String, AttributeValue> values) {

@@ -50,7 +50,7 @@ public record TransactWrite(List<Action> actions, String clientRequestToken)
         /// @throws io.kvasir.model.error.InvalidArgumentException if the key does not fit the table
         default Bytes globalKey(Table table) {
             return switch (this) {
-                case Put put -> ItemKeys.ofItem(table, put.request().item().item());
+                case Put put -> ItemKeys.ofItem(table, put.request().item()::get);
                 case Update update -> ItemKeys.ofKey(table, update.request().key());
                 case Delete delete -> ItemKeys.ofKey(table, delete.request().key());
                 case Check check -> ItemKeys.ofKey(table, check.key());

@@ -50,11 +50,10 @@ public final class DataRequests {
                 new Substitutions(wire.getExpressionAttributeNamesMap(), Map.of()));
     }
 
-    /// The item is re-encoded, so that numbers and sets are stored in canonical form.
     public static PutItem of(PutItemRequest wire) {
         return new PutItem(
                 new TableName(wire.getTable()),
-                EncodedItem.of(ItemCodec.fromWire(wire.getItem())),
+                EncodedItem.received(wire.getItem()),
                 new WriteOptions(
                         wire.getConditionExpression(),
                         substitutions(
@@ -198,9 +197,7 @@ public final class DataRequests {
     private static BatchWrite.Entry entry(io.kvasir.proto.v1.BatchWrite wire) {
         BatchWrite.Write write =
                 switch (wire.getWriteCase()) {
-                    case PUT ->
-                            new BatchWrite.Write.Put(
-                                    EncodedItem.of(ItemCodec.fromWire(wire.getPut())));
+                    case PUT -> new BatchWrite.Write.Put(EncodedItem.received(wire.getPut()));
                     case DELETE ->
                             new BatchWrite.Write.Delete(ItemCodec.fromWire(wire.getDelete()));
                     case WRITE_NOT_SET ->

@@ -1,65 +1,82 @@
 package io.kvasir.router.dynamodb.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
+import io.kvasir.proto.AttributeFinder;
+import io.kvasir.proto.CanonicalForm;
+import io.kvasir.proto.ItemWriter;
+import io.kvasir.proto.ValueType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON parser for attribute values. It records the first validation error and continues, because
-/// a later serialization error takes precedence.
+/// A transcoder from attribute values in JSON to their stored encoding. It records the first
+/// validation error, writes a stand-in for the value and continues, because a later serialization
+/// error takes precedence.
 final class AttributeReader {
     /// DynamoDB applies its older validation to requests with values nested deeper than this.
     private static final int LEVELS_OLDER = 62;
 
     private static final AttributeValue NOTHING = new AttributeValue.NullValue();
 
-    private final JsonParser parser;
+    private static final Shape MAP = new Shape.Attributes();
+    private static final ValueType[] TYPES = ValueType.values();
+
+    private final JsonInput json;
     private @Nullable ValueFault fault;
     private boolean isDeep;
 
-    AttributeReader(JsonParser parser) {
-        this.parser = parser;
+    AttributeReader(JsonInput json) {
+        this.json = json;
     }
 
     /// Reads one value. The parser must be at its first token.
     AttributeInput readOne(boolean asField) throws IOException {
         fault = null;
-        AttributeValue value = readValue(0, asField);
-        return new AttributeInput(value, fault);
+        ItemWriter out = new ItemWriter();
+        readValue(out, 0, asField);
+        return new AttributeInput(AttributeFinder.decode(out.toBytes()), fault);
     }
 
     /// Reads a map of values. The parser must be at the opening brace.
     AttributeMap readMap() throws IOException {
-        SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
+        ItemWriter out = new ItemWriter();
+        boolean hasEmptyName = false;
         @Nullable String faultAt = null;
-        @Nullable ValueFault first = null;
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String name = parser.currentName();
-            parser.nextToken();
-            fault = null;
-            values.put(name, readValue(0, false));
-            if (fault != null && first == null) {
-                first = fault;
-                faultAt = name;
+        fault = null;
+        while (json.next() != JsonToken.END_OBJECT) {
+            byte[] name = json.bytes();
+            int from = json.from();
+            int length = json.to() - from;
+            hasEmptyName |= length == 0;
+            readEntry(out, 0);
+            if (fault != null && faultAt == null) {
+                faultAt = new String(name, from, length, StandardCharsets.UTF_8);
             }
         }
-        return new AttributeMap(values, faultAt, first);
+        return new AttributeMap(out.toBytes(), hasEmptyName, faultAt, fault);
     }
 
-    private AttributeValue readValue(int level, boolean asField) throws IOException {
-        switch (parser.currentToken()) {
+    private void readEntry(ItemWriter out, int level) throws IOException {
+        int entry = out.openEntry(json.bytes(), json.from(), json.to());
+        int value = out.openEntryValue();
+        json.next();
+        readValue(out, level, false);
+        out.close(value);
+        out.close(entry);
+    }
+
+    private void readValue(ItemWriter out, int level, boolean asField) throws IOException {
+        switch (json.token()) {
             case START_OBJECT -> {}
             case START_ARRAY ->
                     throw DynamoDbException.serialization(
@@ -67,7 +84,8 @@ final class AttributeReader {
                                     + Shape.javaName(new Shape.Attribute()));
             case VALUE_NULL -> {
                 note(ValueFault.EMPTY);
-                return NOTHING;
+                out.content(NOTHING);
+                return;
             }
             default ->
                     throw DynamoDbException.serialization(
@@ -78,9 +96,10 @@ final class AttributeReader {
                     level + levelsSkipped() > LEVELS_OLDER
                             ? ValueFault.DEEP_NESTING
                             : ValueFault.NESTING);
-            return NOTHING;
+            out.content(NOTHING);
+        } else {
+            readTyped(out, level);
         }
-        return readTyped(level);
     }
 
     /// Skips a value and returns its depth. Every level but the last is two JSON levels.
@@ -88,7 +107,7 @@ final class AttributeReader {
         int open = 1;
         int most = 1;
         while (open > 0) {
-            JsonToken token = parser.nextToken();
+            JsonToken token = json.next();
             if (token.isStructStart()) {
                 most = Math.max(most, ++open);
             } else if (token.isStructEnd()) {
@@ -98,68 +117,96 @@ final class AttributeReader {
         return most / 2;
     }
 
-    private AttributeValue readTyped(int level) throws IOException {
-        AttributeValue value = NOTHING;
+    /// Of several types, all are validated and the first is kept.
+    private void readTyped(ItemWriter out, int level) throws IOException {
         int types = 0;
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String type = parser.currentName();
-            JsonToken token = parser.nextToken();
-            @Nullable AttributeValue read =
-                    token == JsonToken.VALUE_NULL ? null : readAs(type, level);
-            if (read != null) {
-                types++;
-                value = types == 1 ? read : value;
+        while (json.next() != JsonToken.END_OBJECT) {
+            @Nullable ValueType type = type();
+            if (json.next() == JsonToken.VALUE_NULL || type == null) {
+                json.skipChildren();
+                continue;
+            }
+            int before = out.size();
+            readAs(out, type, level);
+            if (++types > 1) {
+                out.truncate(before);
             }
         }
-        if (types != 1) {
-            note(types == 0 ? ValueFault.EMPTY : ValueFault.SEVERAL_TYPES);
+        if (types == 0) {
+            note(ValueFault.EMPTY);
+            out.content(NOTHING);
+        } else if (types > 1) {
+            note(ValueFault.SEVERAL_TYPES);
         }
-        return value;
     }
 
-    /// Returns null for an unknown type.
-    private @Nullable AttributeValue readAs(String type, int level) throws IOException {
-        return switch (type) {
-            case "S" -> AttributeValue.of(Scalars.text(parser));
-            case "N" -> AttributeValue.of(number(Scalars.text(parser)));
-            case "B" -> AttributeValue.of(Bytes.ofOwned(Scalars.bytes(parser)));
-            case "BOOL" -> AttributeValue.of(Scalars.flag(parser));
-            case "NULL" -> {
-                if (!Scalars.flag(parser)) {
+    private @Nullable ValueType type() {
+        for (ValueType type : TYPES) {
+            if (json.isNamed(type.name())) {
+                return type;
+            }
+        }
+        return null;
+    }
+
+    private void readAs(ItemWriter out, ValueType type, int level) throws IOException {
+        switch (type) {
+            case S, N -> {
+                Scalars.requireText(json);
+                byte[] text = json.bytes();
+                if (type == ValueType.S || CanonicalForm.isNumber(text, json.from(), json.to())) {
+                    out.content(type, text, json.from(), json.to());
+                } else {
+                    out.content(AttributeValue.of(number(json.text())));
+                }
+            }
+            case B -> {
+                int length = binaryLength();
+                byte[] buffer = out.reserveBinary(length);
+                readBinary(buffer, out.size() - length, length);
+            }
+            case BOOL -> out.content(AttributeValue.of(Scalars.flag(json)));
+            case NULL -> {
+                if (!Scalars.flag(json)) {
                     note(ValueFault.NULL_FALSE);
                 }
-                yield NOTHING;
+                out.content(NOTHING);
             }
-            case "SS" -> stringSet();
-            case "NS" -> numberSet();
-            case "BS" -> binarySet();
-            case "L" -> list(level);
-            case "M" -> map(level);
-            default -> {
-                parser.skipChildren();
-                yield null;
-            }
-        };
+            case SS -> out.content(stringSet());
+            case NS -> out.content(numberSet());
+            case BS -> out.content(binarySet());
+            case L -> list(out, level);
+            case M -> map(out, level);
+        }
     }
 
-    private AttributeValue list(int level) throws IOException {
-        Scalars.requireArray(parser);
-        List<AttributeValue> elements = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            elements.add(readValue(level + 1, false));
-        }
-        return new AttributeValue.ListValue(elements);
+    private int binaryLength() throws IOException {
+        Scalars.requireBinary(json);
+        return Base64Text.decodedLength(json.bytes(), json.from(), json.to());
     }
 
-    private AttributeValue map(int level) throws IOException {
-        Scalars.requireObject(parser, new Shape.Attributes());
-        SequencedMap<String, AttributeValue> entries = new LinkedHashMap<>();
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String name = parser.currentName();
-            parser.nextToken();
-            entries.put(name, readValue(level + 1, false));
+    private void readBinary(byte[] buffer, int offset, int length) throws IOException {
+        Base64Text.decode(json.bytes(), json.from(), json.to(), buffer, offset, length);
+    }
+
+    private void list(ItemWriter out, int level) throws IOException {
+        Scalars.requireArray(json);
+        int list = out.openContainer(ValueType.L);
+        while (json.next() != JsonToken.END_ARRAY) {
+            int element = out.openElement();
+            readValue(out, level + 1, false);
+            out.close(element);
         }
-        return new AttributeValue.MapValue(entries);
+        out.close(list);
+    }
+
+    private void map(ItemWriter out, int level) throws IOException {
+        Scalars.requireObject(json, MAP);
+        int map = out.openContainer(ValueType.M);
+        while (json.next() != JsonToken.END_OBJECT) {
+            readEntry(out, level + 1);
+        }
+        out.close(map);
     }
 
     private AttributeValue stringSet() throws IOException {
@@ -193,10 +240,12 @@ final class AttributeReader {
     }
 
     private AttributeValue binarySet() throws IOException {
-        Scalars.requireArray(parser);
+        Scalars.requireArray(json);
         List<Bytes> elements = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            elements.add(Bytes.ofOwned(Scalars.bytes(parser)));
+        while (json.next() != JsonToken.END_ARRAY) {
+            byte[] element = new byte[binaryLength()];
+            readBinary(element, 0, element.length);
+            elements.add(Bytes.ofOwned(element));
         }
         SequencedSet<Bytes> set = new LinkedHashSet<>(elements);
         if (elements.isEmpty()) {
@@ -210,10 +259,10 @@ final class AttributeReader {
     }
 
     private List<String> texts() throws IOException {
-        Scalars.requireArray(parser);
+        Scalars.requireArray(json);
         List<String> texts = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            texts.add(Scalars.text(parser));
+        while (json.next() != JsonToken.END_ARRAY) {
+            texts.add(Scalars.text(json));
         }
         return texts;
     }

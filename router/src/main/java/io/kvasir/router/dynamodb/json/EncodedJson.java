@@ -1,83 +1,110 @@
 package io.kvasir.router.dynamodb.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.kvasir.model.item.Decimal;
 import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.ItemReader;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import io.kvasir.proto.ValueType;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /// A transcoder from a stored item's bytes to DynamoDB JSON, without intermediate objects.
+///
+/// The elements of a set are stored as sent, but returned in DynamoDB's order: strings and binaries
+/// by bytes, numbers by value.
 final class EncodedJson {
+    /// The text before a value, such as `{"S":`.
+    private static final Map<ValueType, byte[]> OPENINGS = new EnumMap<>(ValueType.class);
+
+    static {
+        for (ValueType type : ValueType.values()) {
+            OPENINGS.put(type, ("{\"" + type + "\":").getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
     private EncodedJson() {}
 
     /// @param item a serialized kvasir.v1.Item
     /// @throws InvalidProtocolBufferException if the bytes are not an item
-    static void write(ByteString item, JsonGenerator json) throws IOException {
+    static void write(ByteString item, JsonOutput json) throws InvalidProtocolBufferException {
         entries(ItemReader.of(BackingArray.of(item)), json);
     }
 
-    private static void entries(ItemReader in, JsonGenerator json) throws IOException {
-        json.writeStartObject();
+    private static void entries(ItemReader in, JsonOutput json)
+            throws InvalidProtocolBufferException {
+        json.open('{');
         while (in.next()) {
-            json.writeFieldName(in.name());
+            json.string(in.array(), in.nameOffset(), in.nameOffset() + in.nameLength());
+            json.colon();
             value(in, json);
         }
-        json.writeEndObject();
+        json.close('}');
     }
 
-    private static void value(ItemReader in, JsonGenerator json) throws IOException {
-        json.writeStartObject();
-        json.writeFieldName(in.type().name());
+    private static void value(ItemReader in, JsonOutput json)
+            throws InvalidProtocolBufferException {
+        json.open(Objects.requireNonNull(OPENINGS.get(in.type())));
+        int end = in.offset() + in.length();
         switch (in.type()) {
-            case S -> json.writeUTF8String(in.array(), in.offset(), in.length());
-            case N -> number(in, json);
-            case B -> writeBase64(ByteBuffer.wrap(in.array(), in.offset(), in.length()), json);
-            case BOOL, NULL -> json.writeBoolean(in.bool());
+            case S -> json.string(in.array(), in.offset(), end);
+            case N -> {
+                // The stored form may have an exponent.
+                if (in.hasExponent()) {
+                    json.string(in.number().toString());
+                } else {
+                    json.string(in.array(), in.offset(), end);
+                }
+            }
+            case B -> json.base64(in.array(), in.offset(), end);
+            case BOOL, NULL -> json.literal(Boolean.toString(in.bool()));
             case L -> list(in.elements(), json);
             case M -> entries(in.elements(), json);
-            case SS -> SetJson.strings(set(in.elements()), json);
-            case NS -> SetJson.numbers(set(in.elements()), json);
-            case BS -> SetJson.binaries(set(in.elements()), json);
+            case SS, BS -> set(in.elements(), json);
+            case NS -> numberSet(in.elements(), json);
         }
-        json.writeEndObject();
+        json.close('}');
     }
 
-    private static void list(ItemReader in, JsonGenerator json) throws IOException {
-        json.writeStartArray();
+    private static void list(ItemReader in, JsonOutput json) throws InvalidProtocolBufferException {
+        json.open('[');
         while (in.next()) {
             value(in, json);
         }
-        json.writeEndArray();
+        json.close(']');
     }
 
-    private static List<byte[]> set(ItemReader in) throws IOException {
+    private static void set(ItemReader in, JsonOutput json) throws InvalidProtocolBufferException {
         List<byte[]> elements = new ArrayList<>();
         while (in.next()) {
             elements.add(in.content());
         }
-        return elements;
-    }
-
-    /// Writes a number in plain notation; the stored form may have an exponent.
-    private static void number(ItemReader in, JsonGenerator json) throws IOException {
-        if (in.hasExponent()) {
-            json.writeString(in.number().toString());
-        } else {
-            json.writeUTF8String(in.array(), in.offset(), in.length());
+        elements.sort(Arrays::compareUnsigned);
+        json.open('[');
+        for (byte[] element : elements) {
+            if (in.type() == ValueType.S) {
+                json.string(element, 0, element.length);
+            } else {
+                json.base64(element, 0, element.length);
+            }
         }
+        json.close(']');
     }
 
-    static void writeBinary(byte[] value, JsonGenerator json) throws IOException {
-        writeBase64(ByteBuffer.wrap(value), json);
-    }
-
-    private static void writeBase64(ByteBuffer value, JsonGenerator json) throws IOException {
-        ByteBuffer text = Base64.getEncoder().encode(value);
-        json.writeRawUTF8String(text.array(), text.arrayOffset(), text.limit());
+    private static void numberSet(ItemReader in, JsonOutput json)
+            throws InvalidProtocolBufferException {
+        List<Decimal> numbers = new ArrayList<>();
+        while (in.next()) {
+            numbers.add(in.number());
+        }
+        numbers.sort(null);
+        json.open('[');
+        numbers.forEach(number -> json.string(number.toString()));
+        json.close(']');
     }
 }

@@ -1,13 +1,8 @@
 package io.kvasir.router.dynamodb.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.kvasir.model.Bytes;
 import io.kvasir.model.error.Throttling;
-import io.kvasir.model.item.AttributeValue;
-import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.router.dynamodb.error.DynamoDbError;
 import io.kvasir.router.dynamodb.error.DynamoDbError.CancellationReason;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
@@ -15,24 +10,13 @@ import io.kvasir.router.dynamodb.error.ThrottleMapping;
 import io.kvasir.routing.request.EncodedItem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// A JSON writer for one response. Stored items are written directly from their bytes.
 public final class JsonReply {
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final int BYTES_FIRST = 512;
-
-    /// Grows in blocks. An array that doubles would take up to three times the size of the JSON.
-    private final ByteArrayBuilder bytes = new ByteArrayBuilder(BYTES_FIRST);
-
-    private final JsonGenerator json;
+    private final JsonOutput json = new JsonOutput();
 
     /// A callback that writes the members of the response object.
     @FunctionalInterface
@@ -40,19 +24,16 @@ public final class JsonReply {
         void write(JsonReply reply) throws IOException;
     }
 
-    private JsonReply() throws IOException {
-        json = JSON.createGenerator(bytes);
-    }
+    private JsonReply() {}
 
     /// Returns a JSON object with the members that `members` writes.
     public static byte[] object(Members members) {
         try {
             JsonReply reply = new JsonReply();
-            reply.json.writeStartObject();
+            reply.startObject();
             members.write(reply);
-            reply.json.writeEndObject();
-            reply.json.close();
-            return reply.bytes.toByteArray();
+            reply.endObject();
+            return reply.json.finish();
         } catch (IOException e) {
             throw new UncheckedIOException("a reply could not be written", e);
         }
@@ -119,20 +100,24 @@ public final class JsonReply {
     }
 
     public void text(String name, String value) throws IOException {
-        json.writeStringField(name, value);
+        name(name);
+        element(value);
     }
 
     public void flag(String name, boolean value) throws IOException {
-        json.writeBooleanField(name, value);
+        name(name);
+        json.literal(Boolean.toString(value));
     }
 
     public void whole(String name, long value) throws IOException {
-        json.writeNumberField(name, value);
+        name(name);
+        json.literal(Long.toString(value));
     }
 
     /// Writes a floating-point number, such as a date in epoch seconds or capacity units.
     public void fraction(String name, double value) throws IOException {
-        json.writeNumberField(name, value);
+        name(name);
+        element(value);
     }
 
     /// Writes a timestamp in epoch seconds, with millisecond precision.
@@ -148,45 +133,51 @@ public final class JsonReply {
     }
 
     public void startObject(String name) throws IOException {
-        json.writeObjectFieldStart(name);
+        name(name);
+        startObject();
     }
 
     public void startObject() throws IOException {
-        json.writeStartObject();
+        json.open('{');
     }
 
     public void endObject() throws IOException {
-        json.writeEndObject();
+        json.close('}');
     }
 
     public void startList(String name) throws IOException {
-        json.writeArrayFieldStart(name);
+        name(name);
+        json.open('[');
     }
 
     public void endList() throws IOException {
-        json.writeEndArray();
+        json.close(']');
     }
 
     /// Writes a list element.
     public void element(String text) throws IOException {
-        json.writeString(text);
+        json.string(text);
     }
 
     public void element(double value) throws IOException {
-        json.writeNumber(value);
+        if (Double.isFinite(value)) {
+            json.literal(Double.toString(value));
+        } else {
+            json.string(Double.toString(value));
+        }
     }
 
     public void item(String name, Item item) throws IOException {
-        json.writeFieldName(name);
+        name(name);
         item(item);
     }
 
     public void item(Item item) throws IOException {
-        attributes(item.attributes());
+        EncodedJson.write(ItemCodec.toBytes(item), json);
     }
 
     public void item(String name, EncodedItem item) throws IOException {
-        json.writeFieldName(name);
+        name(name);
         item(item);
     }
 
@@ -194,49 +185,8 @@ public final class JsonReply {
         EncodedJson.write(item.bytes(), json);
     }
 
-    private void attributes(Map<String, AttributeValue> attributes) throws IOException {
-        json.writeStartObject();
-        for (var entry : attributes.entrySet()) {
-            json.writeFieldName(entry.getKey());
-            value(entry.getValue());
-        }
-        json.writeEndObject();
-    }
-
-    private void value(AttributeValue value) throws IOException {
-        json.writeStartObject();
-        json.writeFieldName(value.typeName());
-        switch (value) {
-            case AttributeValue.StringValue text -> json.writeString(text.value());
-            case AttributeValue.NumberValue number -> json.writeString(number.value().toString());
-            case AttributeValue.BinaryValue binary -> binary(binary.value());
-            case AttributeValue.BoolValue flag -> json.writeBoolean(flag.value());
-            case AttributeValue.NullValue _ -> json.writeBoolean(true);
-            case AttributeValue.ListValue list -> {
-                json.writeStartArray();
-                for (AttributeValue element : list.elements()) {
-                    value(element);
-                }
-                json.writeEndArray();
-            }
-            case AttributeValue.MapValue map -> attributes(map.entries());
-            case AttributeValue.StringSet set ->
-                    SetJson.strings(utf8(set.elements(), text -> text), json);
-            case AttributeValue.NumberSet set ->
-                    SetJson.numbers(utf8(set.elements(), Decimal::toString), json);
-            case AttributeValue.BinarySet set ->
-                    SetJson.binaries(set.elements().stream().map(Bytes::array).toList(), json);
-        }
-        json.writeEndObject();
-    }
-
-    private static <T> List<byte[]> utf8(Collection<T> elements, Function<T, String> text) {
-        return elements.stream()
-                .map(element -> text.apply(element).getBytes(StandardCharsets.UTF_8))
-                .toList();
-    }
-
-    private void binary(Bytes value) throws IOException {
-        EncodedJson.writeBinary(value.array(), json);
+    private void name(String name) {
+        json.string(name);
+        json.colon();
     }
 }

@@ -1,10 +1,7 @@
 package io.kvasir.router.dynamodb.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.kvasir.archive.json.JsonErrors;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
@@ -26,8 +23,6 @@ public final class RequestReader {
 
     private static final int NUMBER_CHARS_MAX = 1000;
     private static final int NAME_CHARS_MAX = 70_000;
-    private static final int STRING_CHARS_MAX = 16 * 1024 * 1024;
-    private static final int DOCUMENT_BYTES_MAX = 16 * 1024 * 1024;
 
     // DynamoDB's message for a failed cast in its framework.
     private static final String CONTAINER_EXPECTED =
@@ -36,24 +31,17 @@ public final class RequestReader {
                     + " (sun.reflect.generics.reflectiveObjects.ParameterizedTypeImpl and"
                     + " java.lang.Class are in module java.base of loader 'bootstrap')";
 
-    private static final JsonFactory JSON =
-            JsonFactory.builder()
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxNestingDepth(JSON_LEVELS_MAX)
-                                    .maxNumberLength(NUMBER_CHARS_MAX)
-                                    .maxNameLength(NAME_CHARS_MAX)
-                                    .maxStringLength(STRING_CHARS_MAX)
-                                    .maxDocumentLength(DOCUMENT_BYTES_MAX)
-                                    .build())
-                    .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+    private static final StreamReadConstraints LIMITS =
+            StreamReadConstraints.builder()
+                    .maxNestingDepth(JSON_LEVELS_MAX)
+                    .maxNumberLength(NUMBER_CHARS_MAX)
+                    .maxNameLength(NAME_CHARS_MAX)
                     .build();
 
-    private final JsonParser parser;
+    private final JsonInput parser;
     private final AttributeReader attributes;
 
-    private RequestReader(JsonParser parser) {
+    private RequestReader(JsonInput parser) {
         this.parser = parser;
         this.attributes = new AttributeReader(parser);
     }
@@ -61,9 +49,10 @@ public final class RequestReader {
     /// @throws DynamoDbException SerializationException if the body is not a JSON object or a value
     ///   has the wrong type; ValidationException if a string is not valid Unicode
     public static Structure read(byte[] body, Shape.Structure shape) {
-        UnicodeCheck.rejectInvalid(body, JSON);
-        try (JsonParser parser = JSON.createParser(body)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
+        UnicodeCheck.rejectInvalid(body, LIMITS);
+        JsonInput parser = new JsonInput(body, LIMITS);
+        try {
+            if (parser.next() != JsonToken.START_OBJECT) {
                 throw DynamoDbException.serialization("");
             }
             RequestReader reader = new RequestReader(parser);
@@ -71,7 +60,7 @@ public final class RequestReader {
             if (reader.attributes.isDeep()) {
                 request.markDeep();
             }
-            if (parser.nextToken() != null) {
+            if (parser.next() != JsonToken.NOT_AVAILABLE) {
                 throw DynamoDbException.serialization("");
             }
             return request;
@@ -84,12 +73,13 @@ public final class RequestReader {
 
     /// Whether the body is a single JSON value. Used when the request's shape is unknown.
     public static boolean isJson(byte[] body) {
-        try (JsonParser parser = JSON.createParser(body)) {
-            if (parser.nextToken() == null) {
+        JsonInput parser = new JsonInput(body, LIMITS);
+        try {
+            if (parser.next() == JsonToken.NOT_AVAILABLE) {
                 return false;
             }
             parser.skipChildren();
-            return parser.nextToken() == null;
+            return parser.next() == JsonToken.NOT_AVAILABLE;
         } catch (IOException e) {
             return false;
         }
@@ -97,18 +87,27 @@ public final class RequestReader {
 
     private Structure structure(Shape.Structure shape) throws IOException {
         Structure structure = new Structure(shape);
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String name = parser.currentName();
-            @Nullable Member member = shape.member(name);
-            JsonToken token = parser.nextToken();
+        while (parser.next() != JsonToken.END_OBJECT) {
+            @Nullable Member member = member(shape);
             if (member == null) {
-                structure.putUnknown(name);
+                structure.putUnknown(parser.text());
+                parser.next();
                 parser.skipChildren();
-            } else if (token != JsonToken.VALUE_NULL) {
+            } else if (parser.next() != JsonToken.VALUE_NULL) {
                 structure.put(member.name(), value(member.shape(), true));
             }
         }
         return structure;
+    }
+
+    private @Nullable Member member(Shape.Structure shape) {
+        List<Member> members = shape.members();
+        for (int i = 0; i < members.size(); i++) {
+            if (parser.isNamed(members.get(i).name())) {
+                return members.get(i);
+            }
+        }
+        return null;
     }
 
     /// @param asField true for a structure member, false for a list or map element; their error
@@ -136,7 +135,7 @@ public final class RequestReader {
                 yield entries(map);
             }
             case Shape.Structure structure -> {
-                if (!asField && parser.currentToken().isScalarValue()) {
+                if (!asField && parser.token().isScalarValue()) {
                     throw DynamoDbException.serialization("Unexpected value type in payload");
                 }
                 Scalars.requireObject(parser, shape);
@@ -146,14 +145,14 @@ public final class RequestReader {
     }
 
     private void requireContainer(boolean asField) {
-        if (!asField && parser.currentToken().isScalarValue()) {
+        if (!asField && parser.token().isScalarValue()) {
             throw DynamoDbException.serialization(CONTAINER_EXPECTED);
         }
     }
 
     private List<Object> elements(Shape.Elements shape) throws IOException {
         List<Object> elements = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
+        while (parser.next() != JsonToken.END_ARRAY) {
             elements.add(value(shape.element(), false));
         }
         return elements;
@@ -161,9 +160,9 @@ public final class RequestReader {
 
     private Map<String, Object> entries(Shape.Entries shape) throws IOException {
         Map<String, Object> entries = new LinkedHashMap<>();
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String key = parser.currentName();
-            parser.nextToken();
+        while (parser.next() != JsonToken.END_OBJECT) {
+            String key = parser.text();
+            parser.next();
             entries.put(key, value(shape.value(), false));
         }
         return entries;

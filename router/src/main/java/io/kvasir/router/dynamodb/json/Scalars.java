@@ -1,6 +1,5 @@
 package io.kvasir.router.dynamodb.json;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -18,57 +17,61 @@ final class Scalars {
 
     private Scalars() {}
 
-    static String text(JsonParser parser) throws IOException {
-        if (parser.currentToken() != JsonToken.VALUE_STRING) {
-            throw cannotBe(parser, "String", "java.lang.String");
-        }
-        return parser.getText();
+    static String text(JsonInput json) throws IOException {
+        requireText(json);
+        return json.text();
     }
 
-    static byte[] bytes(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case VALUE_STRING -> Base64Text.decode(parser.getText());
+    static void requireText(JsonInput json) {
+        if (json.token() != JsonToken.VALUE_STRING) {
+            throw cannotBe(json, "String", "java.lang.String");
+        }
+    }
+
+    static void requireBinary(JsonInput json) {
+        switch (json.token()) {
+            case VALUE_STRING -> {}
             case START_ARRAY, START_OBJECT ->
-                    throw cannotBe(parser, "ByteBuffer", "java.nio.ByteBuffer");
+                    throw cannotBe(json, "ByteBuffer", "java.nio.ByteBuffer");
             default ->
                     throw DynamoDbException.serialization(
                             "only base-64-encoded strings are convertible to bytes");
-        };
+        }
     }
 
-    static boolean flag(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
+    static boolean flag(JsonInput json) throws IOException {
+        return switch (json.token()) {
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_STRING ->
-                    switch (parser.getText().toUpperCase(Locale.ROOT)) {
+                    switch (json.text().toUpperCase(Locale.ROOT)) {
                         case "TRUE", "1", "YES" -> true;
                         case "FALSE", "0", "NO" -> false;
                         default ->
                                 throw DynamoDbException.serialization(
                                         "Unexpected token received from parser");
                     };
-            default -> throw cannotBe(parser, "Boolean", "java.lang.Boolean");
+            default -> throw cannotBe(json, "Boolean", "java.lang.Boolean");
         };
     }
 
-    static long whole(JsonParser parser, String kind) throws IOException {
-        return switch (parser.currentToken()) {
-            case VALUE_NUMBER_INT -> clamped(parser.getBigIntegerValue());
-            case VALUE_NUMBER_FLOAT -> floor(parser.getDecimalValue());
-            default -> throw cannotBe(parser, kind, "java.lang." + kind);
+    static long whole(JsonInput json, String kind) throws IOException {
+        return switch (json.token()) {
+            case VALUE_NUMBER_INT -> clamped(new BigInteger(json.text()));
+            case VALUE_NUMBER_FLOAT -> floor(decimal(json.text()));
+            default -> throw cannotBe(json, kind, "java.lang." + kind);
         };
     }
 
-    static double fraction(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            default -> throw cannotBe(parser, "Double", "java.lang.Double");
+    static double fraction(JsonInput json) throws IOException {
+        return switch (json.token()) {
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Double.parseDouble(json.text());
+            default -> throw cannotBe(json, "Double", "java.lang.Double");
         };
     }
 
-    static void requireArray(JsonParser parser) {
-        switch (parser.currentToken()) {
+    static void requireArray(JsonInput json) {
+        switch (json.token()) {
             case START_ARRAY -> {}
             case START_OBJECT ->
                     throw DynamoDbException.serialization(
@@ -77,8 +80,8 @@ final class Scalars {
         }
     }
 
-    static void requireObject(JsonParser parser, Shape shape) {
-        switch (parser.currentToken()) {
+    static void requireObject(JsonInput json, Shape shape) {
+        switch (json.token()) {
             case START_OBJECT -> {}
             case START_ARRAY ->
                     throw DynamoDbException.serialization(
@@ -86,6 +89,14 @@ final class Scalars {
                                     + (shape instanceof Shape.Structure ? "class " : "")
                                     + Shape.javaName(shape));
             default -> throw DynamoDbException.serialization("Unexpected field type");
+        }
+    }
+
+    private static BigDecimal decimal(String number) throws IOException {
+        try {
+            return new BigDecimal(number);
+        } catch (NumberFormatException e) {
+            throw new IOException("the exponent is out of range", e);
         }
     }
 
@@ -108,9 +119,9 @@ final class Scalars {
         return value.min(LONG_MAX).max(LONG_MIN).longValue();
     }
 
-    private static DynamoDbException cannotBe(JsonParser parser, String kind, String javaName) {
+    private static DynamoDbException cannotBe(JsonInput json, String kind, String javaName) {
         return DynamoDbException.serialization(
-                switch (parser.currentToken()) {
+                switch (json.token()) {
                     case START_ARRAY -> "Unrecognized collection type class " + javaName;
                     case START_OBJECT -> "Start of structure or map found where not expected";
                     case VALUE_NUMBER_INT -> "NUMBER_VALUE cannot be converted to " + kind;

@@ -1,5 +1,6 @@
 package io.kvasir.router.dynamodb.json;
 
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.router.dynamodb.shape.Shape;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ public final class Structure {
     private static final int UNKNOWN_MEMBERS_MAX = 8;
 
     private final Shape.Structure shape;
-    private final Map<String, Object> members = new LinkedHashMap<>();
+    private final Map<String, Object> members = new LinkedHashMap<>(8);
     private List<String> unknown = List.of();
     private boolean isDeep;
 
@@ -223,6 +224,6 @@ public final class Structure {
     @SuppressWarnings("unchecked") // The reader follows the shape.
     public <T> SequencedMap<String, T> entries(String member) {
         Object value = members.get(member);
-        return value == null ? new LinkedHashMap<>() : (SequencedMap<String, T>) value;
+        return value == null ? FrozenMap.empty() : (SequencedMap<String, T>) value;
     }
 }

@@ -4,15 +4,17 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.kvasir.model.item.UnpairedSurrogates;
+import io.kvasir.proto.Utf8;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A check of request bodies for invalid UTF-8 and escapes of unpaired surrogates. One pass over
-/// the bytes covers all names and values before parsing. The location in the document is computed
-/// only for an invalid body.
+/// A check of request bodies for invalid UTF-8 and escapes of unpaired surrogates. It covers all
+/// names and values before parsing. The location in the document is computed only for an invalid
+/// body.
 final class UnicodeCheck {
     private static final int ESCAPE_BYTES = 6;
     private static final int HEX = 16;
@@ -26,13 +28,14 @@ final class UnicodeCheck {
     /// Reports nothing if the JSON is malformed before the invalid text: the parser reports that.
     ///
     /// @throws DynamoDbException ValidationException with the location
-    static void rejectInvalid(byte[] body, JsonFactory json) {
+    static void rejectInvalid(byte[] body, StreamReadConstraints limits) {
         UnicodeCheck text = new UnicodeCheck(body);
         int at = text.broken();
         if (at < 0) {
             return;
         }
-        @Nullable String where = where(body, at, json);
+        @Nullable String where =
+                where(body, at, JsonFactory.builder().streamReadConstraints(limits).build());
         if (where != null) {
             throw DynamoDbException.validation(
                     body[at] == '\\'
@@ -43,16 +46,20 @@ final class UnicodeCheck {
 
     /// Returns the offset of the first invalid text, or -1.
     private int broken() {
-        int at = 0;
-        while (at < body.length) {
-            byte next = body[at];
-            int bytes = next >= 0 && next != '\\' ? 1 : next == '\\' ? escape(at) : sequence(at);
+        int valid = Utf8.validEnd(body, 0, body.length);
+        int at = JsonOutput.plainEnd(body, 0, valid);
+        while (at < valid) {
+            int bytes = body[at] == '\\' ? escape(at) : 1;
             if (bytes == 0) {
                 return at;
             }
-            at += bytes;
+            if (at + bytes > valid) {
+                // The escape is malformed, which the parser reports.
+                return -1;
+            }
+            at = JsonOutput.plainEnd(body, at + bytes, valid);
         }
-        return -1;
+        return valid < body.length ? valid : -1;
     }
 
     /// Returns the length of an escape or an escaped surrogate pair, or 0 for an unpaired
@@ -81,30 +88,6 @@ final class UnicodeCheck {
             unit = unit * HEX + digit;
         }
         return unit;
-    }
-
-    /// Returns the length of a multi-byte UTF-8 sequence, or 0 if it is invalid.
-    private int sequence(int at) {
-        int first = body[at] & 0xFF;
-        int length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-        if (first < 0xC2 || first > 0xF4 || at + length > body.length) {
-            return 0;
-        }
-        for (int i = at + 1; i < at + length; i++) {
-            if ((body[i] & 0xC0) != 0x80) {
-                return 0;
-            }
-        }
-        int second = body[at + 1] & 0xFF;
-        boolean shortest =
-                switch (first) {
-                    case 0xE0 -> second >= 0xA0;
-                    case 0xED -> second < 0xA0; // Excludes surrogates.
-                    case 0xF0 -> second >= 0x90;
-                    case 0xF4 -> second < 0x90;
-                    default -> true;
-                };
-        return shortest ? length : 0;
     }
 
     /// Describes the location in the document at offset `end`; null if the JSON is malformed

@@ -19,6 +19,15 @@ import java.util.stream.Collectors;
 
 /// The entry point for validating legacy parameters and translating them into expressions.
 public final class LegacyParameters {
+    private static final String[] TRANSLATED = {
+        "AttributeUpdates",
+        "Expected",
+        "QueryFilter",
+        "ScanFilter",
+        "KeyConditions",
+        "AttributesToGet"
+    };
+
     private LegacyParameters() {}
 
     /// Validates the `Expected` parameter of a write.
@@ -38,6 +47,9 @@ public final class LegacyParameters {
     /// Returns the request's expressions, including those translated from legacy parameters.
     /// Validate the legacy parameters first.
     public static ValidatedExpressions rewritten(Structure request, ValidatedExpressions given) {
+        if (!hasAny(request)) {
+            return given;
+        }
         PlaceholderAllocator to = new PlaceholderAllocator(given.substitutions());
         String update = given.update();
         String condition = given.condition();
@@ -69,6 +81,15 @@ public final class LegacyParameters {
         }
         return new ValidatedExpressions(
                 update, condition, keyCondition, keys, filter, projection, to.substitutions());
+    }
+
+    private static boolean hasAny(Structure request) {
+        for (String parameter : TRANSLATED) {
+            if (request.has(parameter)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static KeyCondition keyCondition(Structure request) {

@@ -1,5 +1,6 @@
 package io.kvasir.router.dynamodb.operation;
 
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
 import io.kvasir.router.dynamodb.json.JsonReply;
@@ -9,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The `ItemCollectionMetrics` of a response: the estimated size of each item collection that was
 /// written. Only tables with local secondary indexes have them.
@@ -23,11 +26,12 @@ public final class CollectionMetrics {
     }
 
     /// @param name the table name as the request gave it
-    /// @param item an item of the collection; only its key is needed
-    public void add(String name, Table table, Item item, long bytes) {
+    /// @param item the attributes of an item of the collection; only its key is needed
+    public void add(
+            String name, Table table, Function<String, @Nullable AttributeValue> item, long bytes) {
         String key = table.keySchema().partitionKey().name();
         tables.computeIfAbsent(name, _ -> new LinkedHashMap<>())
-                .put(Item.of(key, Objects.requireNonNull(item.get(key))), bytes);
+                .put(Item.of(key, Objects.requireNonNull(item.apply(key))), bytes);
     }
 
     /// Writes the metrics of a single-item write.

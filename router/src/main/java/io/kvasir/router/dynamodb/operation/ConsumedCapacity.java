@@ -35,7 +35,9 @@ public enum ConsumedCapacity {
 
     /// Writes the `ConsumedCapacity` member if it was requested.
     public void write(JsonReply reply, String table, double units) throws IOException {
-        write(reply, table, new TableUnits(units));
+        if (this != NONE) {
+            write(reply, table, new TableUnits(units));
+        }
     }
 
     /// Writes the member for a read that may use an index.

@@ -3,8 +3,7 @@ package io.kvasir.router.dynamodb.operation;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.CancellationReason;
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.model.item.Item;
-import io.kvasir.model.item.ItemSize;
+import io.kvasir.model.item.AttributeValue;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.error.ErrorMapping;
 import io.kvasir.router.dynamodb.json.JsonReply;
@@ -20,6 +19,8 @@ import io.kvasir.routing.request.WriteReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Request parsing, checks and responses shared by the operations on items.
 public final class Requests {
@@ -43,8 +44,18 @@ public final class Requests {
 
     /// Returns the response to a single-item write.
     ///
-    /// @param item the written item; only its key is needed
-    public static byte[] reply(Core core, Structure request, Item item, WriteReply written) {
+    /// @param item the attributes of the written item; only its key is needed
+    public static byte[] reply(
+            Core core,
+            Structure request,
+            Function<String, @Nullable AttributeValue> item,
+            WriteReply written) {
+        ConsumedCapacity capacity = ConsumedCapacity.wanted(request);
+        if (capacity == ConsumedCapacity.NONE
+                && written.attributes().isEmpty()
+                && written.collectionBytes().isEmpty()) {
+            return new byte[] {'{', '}'};
+        }
         String name = request.text("TableName", "");
         CollectionMetrics collections = new CollectionMetrics();
         written.collectionBytes()
@@ -52,7 +63,6 @@ public final class Requests {
                         core.tables()
                                 .cached(Core.name(name))
                                 .ifPresent(table -> collections.add(name, table, item, bytes)));
-        ConsumedCapacity capacity = ConsumedCapacity.wanted(request);
         Optional<EncodedItem> attributes =
                 written.attributes().filter(each -> !each.bytes().isEmpty());
         return JsonReply.object(reply -> {
@@ -64,8 +74,8 @@ public final class Requests {
         });
     }
 
-    public static void requireItemSize(Item item) {
-        if (ItemSize.of(item) > Limits.ITEM_BYTES_MAX) {
+    public static void requireItemSize(EncodedItem item) {
+        if (item.sizeBytes() > Limits.ITEM_BYTES_MAX) {
             throw DynamoDbException.validation("Item size has exceeded the maximum allowed size");
         }
     }

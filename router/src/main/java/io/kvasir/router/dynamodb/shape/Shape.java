@@ -1,5 +1,6 @@
 package io.kvasir.router.dynamodb.shape;
 
+import io.kvasir.model.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ public sealed interface Shape {
             List<String> oneOf,
             boolean arnAllowed)
             implements Shape {
+        static final String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
         private static final Text ANY = new Text(-1, -1, null, List.of(), false);
 
         public Text lengths(int min, int max) {
@@ -28,6 +30,20 @@ public sealed interface Shape {
 
         public Text matching(String expression) {
             return new Text(lengthMin, lengthMax, Pattern.compile(expression), oneOf, arnAllowed);
+        }
+
+        /// Whether a value matches the pattern. That of names is on every request's path, and is
+        /// tested without a matcher.
+        public boolean matches(String value) {
+            if (pattern == null || !pattern.pattern().equals(NAME_PATTERN)) {
+                return pattern == null || pattern.matcher(value).matches();
+            }
+            for (int i = 0; i < value.length(); i++) {
+                if (!TableName.isAllowed(value.charAt(i))) {
+                    return false;
+                }
+            }
+            return !value.isEmpty();
         }
 
         public Text orArn() {

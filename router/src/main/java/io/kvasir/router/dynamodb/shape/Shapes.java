@@ -13,7 +13,7 @@ import io.kvasir.model.Limits;
 /// Shapes shared by several operations. Constraints follow AWS's service model; members and enum
 /// values are in the order of DynamoDB's messages.
 public final class Shapes {
-    public static final String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
+    public static final String NAME_PATTERN = Shape.Text.NAME_PATTERN;
 
     /// The name or ARN of an existing table.
     public static final Shape.Text TABLE =

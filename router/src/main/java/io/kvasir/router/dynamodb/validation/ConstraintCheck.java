@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A validator for the constraints in a request's shape. Like DynamoDB's framework, it reports all
@@ -22,6 +23,9 @@ public final class ConstraintCheck {
     private final List<String> faults = new ArrayList<>();
 
     private final boolean showsValues;
+
+    /// The steps to the current value, which are joined only for a violation.
+    private final List<Object> path = new ArrayList<>(2);
 
     private ConstraintCheck(boolean showsValues) {
         this.showsValues = showsValues;
@@ -39,7 +43,7 @@ public final class ConstraintCheck {
 
     private static void check(Structure request, boolean showsValues) {
         ConstraintCheck check = new ConstraintCheck(showsValues);
-        check.members(request, "");
+        check.members(request);
         check.finish();
     }
 
@@ -48,7 +52,7 @@ public final class ConstraintCheck {
         @Nullable Member member = request.shape().member(name);
         if (member != null) {
             ConstraintCheck check = new ConstraintCheck(true);
-            check.member(request, member, "");
+            check.member(request, member);
             check.finish();
         }
     }
@@ -63,65 +67,80 @@ public final class ConstraintCheck {
         }
     }
 
-    private void members(Structure structure, String path) {
-        for (Member member : structure.shape().members()) {
-            member(structure, member, path);
+    private void members(Structure structure) {
+        List<Member> members = structure.shape().members();
+        for (int i = 0; i < members.size(); i++) {
+            member(structure, members.get(i));
         }
     }
 
-    private void member(Structure structure, Member member, String path) {
+    private void member(Structure structure, Member member) {
         @Nullable Object value = structure.get(member.name());
-        String at = path.isEmpty() ? member.path() : path + "." + member.path();
+        path.add(member.path());
         if (value != null) {
-            value(member.shape(), value, at);
+            value(member.shape(), value);
         } else if (member.required()) {
-            add(null, at, "Member must not be null");
+            add(null, "Member must not be null");
         }
+        path.removeLast();
     }
 
-    private void value(Shape shape, Object value, String at) {
+    /// @param position a list element's number, or a map value's key
+    private void element(Shape shape, Object value, Object position) {
+        path.add(position);
+        path.add("member");
+        value(shape, value);
+        path.removeLast();
+        path.removeLast();
+    }
+
+    private String at() {
+        return path.stream().map(Object::toString).collect(Collectors.joining("."));
+    }
+
+    private void value(Shape shape, Object value) {
         switch (shape) {
-            case Shape.Text text -> text(text, (String) value, at);
-            case Shape.Whole whole -> whole(whole, (Long) value, at);
-            case Shape.Elements list -> elements(list, (List<?>) value, at);
-            case Shape.Entries map -> entries(map, (SequencedMap<?, ?>) value, at);
-            case Shape.Structure _ -> members((Structure) value, at);
+            case Shape.Text text -> text(text, (String) value);
+            case Shape.Whole whole -> whole(whole, (Long) value);
+            case Shape.Elements list -> elements(list, (List<?>) value);
+            case Shape.Entries map -> entries(map, (SequencedMap<?, ?>) value);
+            case Shape.Structure _ -> members((Structure) value);
             case Shape.Flag _, Shape.Fraction _, Shape.Attribute _, Shape.Attributes _ -> {}
         }
     }
 
-    private void text(Shape.Text shape, String value, String at) {
+    private void text(Shape.Text shape, String value) {
         if (shape.arnAllowed() && value.startsWith("arn:")) {
-            length(value, value.length(), -1, ARN_CHARS_MAX, at);
+            length(value, value.length(), -1, ARN_CHARS_MAX);
             return;
         }
         // An empty name of an existing table is reported only as too short.
         boolean matched = value.isEmpty() && shape.lengthMin() == 1;
-        if (shape.pattern() != null && !matched && !shape.pattern().matcher(value).matches()) {
-            add(value, at, "Member must satisfy regular expression pattern: " + shape.pattern());
+        if (!matched && !shape.matches(value)) {
+            add(value, "Member must satisfy regular expression pattern: " + shape.pattern());
         }
-        length(value, value.length(), shape.lengthMin(), shape.lengthMax(), at);
+        length(value, value.length(), shape.lengthMin(), shape.lengthMax());
         if (!shape.oneOf().isEmpty() && !shape.oneOf().contains(value)) {
             add(
                     value,
-                    at,
                     "Member must satisfy enum value set: ["
                             + String.join(", ", shape.oneOf())
                             + "]");
         }
     }
 
-    private void whole(Shape.Whole shape, Long value, String at) {
+    private void whole(Shape.Whole shape, Long value) {
         if (value < shape.min()) {
-            whole(shape, value, at, "greater than or equal to " + shape.min());
+            whole(shape, value, "greater than or equal to " + shape.min());
         }
         if (value > shape.max()) {
-            whole(shape, value, at, "less than or equal to " + shape.max());
+            whole(shape, value, "less than or equal to " + shape.max());
         }
     }
 
-    private void whole(Shape.Whole shape, Long value, String at, String bound) {
+    private void whole(Shape.Whole shape, Long value, String bound) {
         if (shape.shownBare() && !isFull()) {
+            String at = at();
             String name = Character.toUpperCase(at.charAt(0)) + at.substring(1);
             faults.add(
                     "Value at '"
@@ -129,27 +148,26 @@ public final class ConstraintCheck {
                             + "' failed to satisfy constraint: Member must have value "
                             + bound);
         } else {
-            add(value, at, "Member must have value " + bound);
+            add(value, "Member must have value " + bound);
         }
     }
 
-    private void elements(Shape.Elements shape, List<?> list, String at) {
-        length(list, list.size(), shape.lengthMin(), shape.lengthMax(), at);
+    private void elements(Shape.Elements shape, List<?> list) {
+        length(list, list.size(), shape.lengthMin(), shape.lengthMax());
         for (int i = 0; i < list.size() && !isFull(); i++) {
-            value(shape.element(), list.get(i), at + "." + (i + 1) + ".member");
+            element(shape.element(), list.get(i), i + 1);
         }
     }
 
-    private void entries(Shape.Entries shape, SequencedMap<?, ?> map, String at) {
-        length(map, map.size(), shape.lengthMin(), -1, at);
-        keys(shape, map, at);
+    private void entries(Shape.Entries shape, SequencedMap<?, ?> map) {
+        length(map, map.size(), shape.lengthMin(), -1);
+        keys(shape, map);
         if (shape.valueLengthMin() >= 0) {
             for (Object value : map.sequencedValues()) {
                 int size = ((List<?>) value).size();
                 if (size < shape.valueLengthMin() || size > shape.valueLengthMax()) {
                     add(
                             map,
-                            at,
                             "Map value must satisfy constraint: ["
                                     + lengthMaxText(shape.valueLengthMax())
                                     + ", "
@@ -160,13 +178,13 @@ public final class ConstraintCheck {
             }
         }
         for (Map.Entry<?, ?> entry : map.sequencedEntrySet()) {
-            value(shape.value(), entry.getValue(), at + "." + entry.getKey() + ".member");
+            element(shape.value(), entry.getValue(), entry.getKey());
         }
     }
 
     /// In maps of lists (batch writes), invalid keys are reported only if there is no earlier
     /// violation. Maps of structures (batch reads) are shown as JSON.
-    private void keys(Shape.Entries shape, SequencedMap<?, ?> map, String at) {
+    private void keys(Shape.Entries shape, SequencedMap<?, ?> map) {
         boolean ofLists = shape.valueLengthMin() >= 0;
         if (ofLists && !faults.isEmpty()) {
             return;
@@ -175,9 +193,9 @@ public final class ConstraintCheck {
             if (!fits(shape.key(), (String) key)) {
                 String text = "Map keys must satisfy constraint: " + constraints(shape.key());
                 if (ofLists) {
-                    add(map, at, text);
+                    add(map, text);
                 } else {
-                    addShown(RequestJson.of(map), at, text);
+                    addShown(RequestJson.of(map), text);
                 }
                 return;
             }
@@ -188,7 +206,7 @@ public final class ConstraintCheck {
         if (shape.arnAllowed() && key.startsWith("arn:")) {
             return key.length() <= ARN_CHARS_MAX;
         }
-        return (shape.pattern() == null || shape.pattern().matcher(key).matches())
+        return shape.matches(key)
                 && key.length() >= shape.lengthMin()
                 && (shape.lengthMax() < 0 || key.length() <= shape.lengthMax());
     }
@@ -207,12 +225,12 @@ public final class ConstraintCheck {
         return "[" + String.join(", ", parts) + "]";
     }
 
-    private void length(Object value, int length, int min, int max, String at) {
+    private void length(Object value, int length, int min, int max) {
         if (min >= 0 && length < min) {
-            add(value, at, lengthMinText(min));
+            add(value, lengthMinText(min));
         }
         if (max >= 0 && length > max) {
-            add(value, at, lengthMaxText(max));
+            add(value, lengthMaxText(max));
         }
     }
 
@@ -228,20 +246,20 @@ public final class ConstraintCheck {
         return faults.size() >= FAULTS_MAX;
     }
 
-    private void add(@Nullable Object value, String at, String constraint) {
+    private void add(@Nullable Object value, String constraint) {
         if (isFull()) {
             return;
         }
         if (value == null) {
-            faults.add(fault("null ", at, constraint));
+            faults.add(fault("null ", constraint));
         } else {
-            faults.add(fault(showsValues ? quoted(shown(value)) : "", at, constraint));
+            faults.add(fault(showsValues ? quoted(shown(value)) : "", constraint));
         }
     }
 
-    private void addShown(String value, String at, String constraint) {
+    private void addShown(String value, String constraint) {
         if (!isFull()) {
-            faults.add(fault(quoted(value), at, constraint));
+            faults.add(fault(quoted(value), constraint));
         }
     }
 
@@ -249,11 +267,11 @@ public final class ConstraintCheck {
         return "'" + ErrorText.value(value) + "' ";
     }
 
-    private static String fault(String shown, String at, String constraint) {
+    private String fault(String shown, String constraint) {
         return "Value "
                 + shown
                 + "at "
-                + quoted(at)
+                + quoted(at())
                 + "failed to satisfy constraint: "
                 + constraint;
     }

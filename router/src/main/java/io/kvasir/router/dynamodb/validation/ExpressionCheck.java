@@ -23,6 +23,8 @@ public final class ExpressionCheck {
     private static final String VALUES = "ExpressionAttributeValues";
     private static final String EMPTY = "The expression can not be empty;";
 
+    private static final ExpressionKind[] KINDS = ExpressionKind.values();
+
     private final ExpressionCache cache;
 
     public ExpressionCheck(ExpressionCache cache) {
@@ -114,7 +116,7 @@ public final class ExpressionCheck {
     }
 
     private static boolean hasAny(Structure request) {
-        for (ExpressionKind kind : ExpressionKind.values()) {
+        for (ExpressionKind kind : KINDS) {
             if (request.has(kind.parameterName())) {
                 return true;
             }

@@ -15,8 +15,7 @@ final class ListAppendCheck {
 
     static void check(UpdateExpression update, Wording wording) {
         for (UpdateAction action : update.actions()) {
-            if (action instanceof UpdateAction.Set set
-                    && parts(set.value()).stream().anyMatch(ListAppendCheck::appends)) {
+            if (action instanceof UpdateAction.Set set && appendsInside(set.value())) {
                 throw DynamoDbException.validation(
                         wording.envelope()
                                 + "Invalid "
@@ -28,11 +27,15 @@ final class ListAppendCheck {
         }
     }
 
-    private static boolean appends(Operand operand) {
-        boolean here =
-                operand instanceof Operand.FunctionCall call
-                        && call.function() == Function.LIST_APPEND;
-        return here || parts(operand).stream().anyMatch(ListAppendCheck::appends);
+    private static boolean appendsInside(Operand operand) {
+        for (Operand part : parts(operand)) {
+            if ((part instanceof Operand.FunctionCall call
+                            && call.function() == Function.LIST_APPEND)
+                    || appendsInside(part)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<Operand> parts(Operand operand) {

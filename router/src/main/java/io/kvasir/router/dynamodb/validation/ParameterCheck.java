@@ -13,6 +13,8 @@ public final class ParameterCheck {
     private static final String NAMES = "ExpressionAttributeNames";
     private static final String VALUES = "ExpressionAttributeValues";
 
+    private static final String PROJECTION = "ProjectionExpression";
+
     private ParameterCheck() {}
 
     /// @param expressions the operation's expression parameters, in DynamoDB's order
@@ -22,7 +24,7 @@ public final class ParameterCheck {
         String envelope = wording.envelope();
         List<String> given = given(request, expressions);
         List<String> givenLegacy = given(request, legacy);
-        if (!request.has("KeyConditionExpression")) {
+        if (!givenLegacy.isEmpty() && !request.has("KeyConditionExpression")) {
             // Legacy key conditions may be combined with other expressions.
             givenLegacy.remove("KeyConditions");
         }
@@ -40,9 +42,9 @@ public final class ParameterCheck {
             throw DynamoDbException.validation(
                     envelope + NAMES + " can only be specified when using expressions");
         }
-        List<String> withValues = new ArrayList<>(expressions);
-        withValues.remove("ProjectionExpression");
-        if (request.has(VALUES) && given(request, withValues).isEmpty()) {
+        if (request.has(VALUES) && given.size() == (given.contains(PROJECTION) ? 1 : 0)) {
+            List<String> withValues = new ArrayList<>(expressions);
+            withValues.remove(PROJECTION);
             throw DynamoDbException.validation(
                     envelope
                             + VALUES
@@ -125,6 +127,9 @@ public final class ParameterCheck {
 
     /// Rejects duplicates in `AttributesToGet`.
     public static void attributesToGet(Structure request) {
+        if (!request.has("AttributesToGet")) {
+            return;
+        }
         Set<String> seen = new HashSet<>();
         for (String name : request.texts("AttributesToGet")) {
             if (!seen.add(name)) {
@@ -137,8 +142,13 @@ public final class ParameterCheck {
     }
 
     private static List<String> given(Structure request, List<String> parameters) {
-        List<String> given = new ArrayList<>(parameters);
-        given.removeIf(parameter -> !request.has(parameter));
+        List<String> given = List.of();
+        for (int i = 0; i < parameters.size(); i++) {
+            if (request.has(parameters.get(i))) {
+                given = given.isEmpty() ? new ArrayList<>(parameters.size()) : given;
+                given.add(parameters.get(i));
+            }
+        }
         return given;
     }
 }

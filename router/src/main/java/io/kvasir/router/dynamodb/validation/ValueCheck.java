@@ -15,7 +15,7 @@ public final class ValueCheck {
 
     /// Checks an item to put. An empty attribute name is reported before any invalid value.
     public static void item(AttributeMap attributes, Wording wording) {
-        if (attributes.values().containsKey("")) {
+        if (attributes.hasEmptyName()) {
             throw DynamoDbException.validation("Empty attribute name");
         }
         values(attributes, wording);

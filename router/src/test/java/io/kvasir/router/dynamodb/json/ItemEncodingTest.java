@@ -19,6 +19,7 @@ import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.item.ItemValidator;
 import io.kvasir.proto.AttributeFinder;
 import io.kvasir.proto.BackingArray;
+import io.kvasir.proto.CanonicalForm;
 import io.kvasir.proto.Fingerprint;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ItemComparison;
@@ -67,6 +68,48 @@ class ItemEncodingTest {
                         Item.of("", nested(AttributeValue.of(Bytes.ofOwned(new byte[length])), 1)));
             }
         }
+    }
+
+    @Test
+    void storesOnlyCanonicalBytesWithoutDecoding() {
+        Item usual =
+                Item.of("ä", nested(AttributeValue.of(-120), 3))
+                        .with("s", AttributeValue.setOfStrings(List.of("a", "€")));
+        ByteString plain = ItemCodec.toBytes(usual);
+        assertThat(CanonicalForm.sizeOf(ItemCodec.fromWire(plain))).isEqualTo(ItemSize.of(usual));
+        List<ByteString> others =
+                new ArrayList<>(
+                        List.of(
+                                plain.concat(plain),
+                                ItemCodec.toBytes(Item.of("", AttributeValue.of(1))),
+                                ByteString.fromHex("0a070a016112022002"),
+                                ByteString.fromHex("0a070a016112022800"),
+                                ByteString.fromHex("0a080a81006112022001"),
+                                ByteString.fromHex("0a07120220010a0161")));
+        for (String number :
+                List.of(
+                        "",
+                        "-",
+                        "-0",
+                        "00",
+                        "01",
+                        "1.",
+                        ".5",
+                        "1.0",
+                        "0.0",
+                        "+1",
+                        "1E3",
+                        "1.5.5",
+                        "9".repeat(39))) {
+            others.add(
+                    field(
+                            1,
+                            name("n").concat(field(2, field(2, ByteString.copyFromUtf8(number))))));
+        }
+        for (ByteString set : List.of(ByteString.EMPTY, name("x").concat(name("x")))) {
+            others.add(field(1, name("s").concat(field(2, field(8, set)))));
+        }
+        assertThat(others).allMatch(other -> CanonicalForm.sizeOf(ItemCodec.fromWire(other)) < 0);
     }
 
     private static void assertRoundTrip(Item item) {
@@ -257,6 +300,12 @@ class ItemEncodingTest {
         Bytes bytes = ItemCodec.fromWire(input);
         Object expected = outcome(() -> generated(input));
         assertThat(outcome(() -> ItemCodec.fromBytes(input))).hasToString(expected.toString());
+        int canonicalSize = CanonicalForm.sizeOf(bytes);
+        if (canonicalSize >= 0) {
+            assertThat(expected).isInstanceOf(Item.class);
+            assertThat(ItemCodec.toBytes((Item) expected)).isEqualTo(input);
+            assertThat(ItemValidator.requireItem((Item) expected)).isEqualTo(canonicalSize);
+        }
         Object opaque = outcome(() -> ItemCodec.fromWire(OpaqueItems.of(input)));
         assertThat(opaque).hasSameClassAs(expected);
         if (expected instanceof Item) {

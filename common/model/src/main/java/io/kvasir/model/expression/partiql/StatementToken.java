@@ -1,7 +1,5 @@
 package io.kvasir.model.expression.partiql;
 
-import java.util.Locale;
-
 /// One token of a statement.
 ///
 /// @param text the source text; for strings and quoted names, without the quotes
@@ -24,7 +22,7 @@ record StatementToken(Kind kind, String text, int start, int end) {
     }
 
     boolean isKeyword(String keyword) {
-        return kind == Kind.WORD && text.toUpperCase(Locale.ROOT).equals(keyword);
+        return kind == Kind.WORD && text.equalsIgnoreCase(keyword);
     }
 
     boolean isSign(String sign) {

@@ -116,17 +116,18 @@ record BatchWriteItemHandler(Core core) implements ApiOperation.Handler<byte[]> 
         for (int i = 0; i < entries.size(); i++) {
             BatchWrite.Entry entry = entries.get(i);
             String name = names.get(i);
-            Item item =
+            EncodedItem item =
                     switch (entry.write()) {
-                        case BatchWrite.Write.Put put -> put.item().item();
-                        case BatchWrite.Write.Delete delete -> delete.key();
+                        case BatchWrite.Write.Put put -> put.item();
+                        case BatchWrite.Write.Delete delete -> EncodedItem.of(delete.key());
                     };
             written.collectionBytes()
                     .get(i)
                     .ifPresent(bytes ->
                             core.tables()
                                     .cached(entry.table())
-                                    .ifPresent(table -> collections.add(name, table, item, bytes)));
+                                    .ifPresent(table ->
+                                            collections.add(name, table, item::get, bytes)));
         }
         return collections;
     }
@@ -151,7 +152,7 @@ record BatchWriteItemHandler(Core core) implements ApiOperation.Handler<byte[]> 
         if (put != null) {
             AttributeMap item = Objects.requireNonNull(put.attributes("Item"));
             ValueCheck.item(item, Wording.OLDER);
-            Requests.requireItemSize(item.item());
+            Requests.requireItemSize(item.encoded());
         }
         if (delete != null) {
             ValueCheck.values(delete.attributes("Key"), Wording.OLDER);
@@ -164,10 +165,10 @@ record BatchWriteItemHandler(Core core) implements ApiOperation.Handler<byte[]> 
         BatchWrite.Write change;
         try {
             if (put != null) {
-                Item item = Objects.requireNonNull(put.attributes("Item")).item();
+                EncodedItem item = Objects.requireNonNull(put.attributes("Item")).encoded();
                 requireKeys(table, item);
-                key = ItemKeys.ofItem(table, item);
-                change = new BatchWrite.Write.Put(EncodedItem.of(item));
+                key = ItemKeys.ofItem(table, item::get);
+                change = new BatchWrite.Write.Put(item);
             } else {
                 Structure delete = Objects.requireNonNull(write.structure("DeleteRequest"));
                 Item deleted = Objects.requireNonNull(delete.attributes("Key")).item();
@@ -185,7 +186,7 @@ record BatchWriteItemHandler(Core core) implements ApiOperation.Handler<byte[]> 
 
     /// In a batch, an item with a missing or mistyped key attribute gets the error of an invalid
     /// key.
-    private static void requireKeys(Table table, Item item) {
+    private static void requireKeys(Table table, EncodedItem item) {
         List<KeyAttribute> keys = new ArrayList<>();
         keys.add(table.keySchema().partitionKey());
         table.keySchema().sortKey().ifPresent(keys::add);
@@ -233,7 +234,7 @@ record BatchWriteItemHandler(Core core) implements ApiOperation.Handler<byte[]> 
         switch (write) {
             case BatchWrite.Write.Put put -> {
                 reply.startObject("PutRequest");
-                reply.item("Item", put.item().item());
+                reply.item("Item", put.item());
             }
             case BatchWrite.Write.Delete delete -> {
                 reply.startObject("DeleteRequest");

@@ -54,6 +54,6 @@ record DeleteItemHandler(Core core) implements ApiOperation.Handler<CompletableF
         DeleteItem delete =
                 new DeleteItem(Core.name(table), key.item(), Requests.write(request, expressions));
         return core.callAsync(call, by -> core.items().delete(delete, by))
-                .thenApply(written -> Requests.reply(core, request, delete.key(), written));
+                .thenApply(written -> Requests.reply(core, request, delete.key()::get, written));
     }
 }

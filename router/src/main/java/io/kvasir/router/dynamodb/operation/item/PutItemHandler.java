@@ -1,6 +1,5 @@
 package io.kvasir.router.dynamodb.operation.item;
 
-import io.kvasir.model.item.Item;
 import io.kvasir.router.dynamodb.json.AttributeMap;
 import io.kvasir.router.dynamodb.json.Structure;
 import io.kvasir.router.dynamodb.legacy.LegacyParameters;
@@ -50,15 +49,15 @@ record PutItemHandler(Core core) implements ApiOperation.Handler<CompletableFutu
         ValidatedExpressions checked = core.expressions().check(request, Wording.ENVELOPED);
         ParameterCheck.oldOrNone(request);
         LegacyParameters.checkExpected(request);
-        Item item = attributes.item();
+        EncodedItem item = attributes.encoded();
         Requests.requireItemSize(item);
         ValidatedExpressions expressions = LegacyParameters.rewritten(request, checked);
         PutItem put =
                 new PutItem(
                         Core.name(request.text("TableName", "")),
-                        EncodedItem.of(item),
+                        item,
                         Requests.write(request, expressions));
         return core.callAsync(call, by -> core.items().put(put, by))
-                .thenApply(written -> Requests.reply(core, request, item, written));
+                .thenApply(written -> Requests.reply(core, request, item::get, written));
     }
 }

@@ -68,7 +68,7 @@ record UpdateItemHandler(Core core) implements ApiOperation.Handler<CompletableF
                             CompletableFuture<WriteReply> updated = core.items().update(update, by);
                             return isLegacy ? withLegacyMessage(updated) : updated;
                         })
-                .thenApply(written -> Requests.reply(core, request, update.key(), written));
+                .thenApply(written -> Requests.reply(core, request, update.key()::get, written));
     }
 
     /// Translates errors of the generated update expression into the legacy messages.

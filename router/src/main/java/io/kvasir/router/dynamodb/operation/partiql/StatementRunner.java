@@ -23,6 +23,7 @@ import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
+import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.TransactWrite.Action;
 import io.kvasir.routing.request.WriteReply;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ final class StatementRunner {
     /// Translates a statement other than SELECT into a write action.
     static Action action(Statement statement, Table table, Structure request) {
         if (statement instanceof Statement.Insert insert) {
-            Requests.requireItemSize(insert.item());
+            Requests.requireItemSize(EncodedItem.of(insert.item()));
         }
         return checked(() -> StatementWrites.action(statement, table, wantsItemOnFailure(request)));
     }

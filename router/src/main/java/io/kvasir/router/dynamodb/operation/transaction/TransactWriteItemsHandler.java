@@ -1,8 +1,6 @@
 package io.kvasir.router.dynamodb.operation.transaction;
 
 import io.kvasir.model.Limits;
-import io.kvasir.model.item.Item;
-import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.TableUnits;
@@ -40,10 +38,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 
 /// The handler of TransactWriteItems.
 record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte[]> {
-    private static final List<String> KINDS = List.of("ConditionCheck", "Put", "Delete", "Update");
+
     static final Shape.Structure INPUT =
             Shape.structure("TransactWriteItemsInput")
                     .with(
@@ -117,7 +116,7 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
                                             collections.add(
                                                     table.name().value(),
                                                     table,
-                                                    item(action),
+                                                    item(action)::get,
                                                     bytes)));
         }
         return collections;
@@ -134,16 +133,16 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
     }
 
     private static long bytes(Action action) {
-        return ItemSize.of(item(action));
+        return item(action).sizeBytes();
     }
 
     /// Returns the item of a put, or the key of any other action.
-    private static Item item(Action action) {
+    private static EncodedItem item(Action action) {
         return switch (action) {
-            case Action.Put put -> put.request().item().item();
-            case Action.Update update -> update.request().key();
-            case Action.Delete delete -> delete.request().key();
-            case Action.Check check -> check.key();
+            case Action.Put put -> put.request().item();
+            case Action.Update update -> EncodedItem.of(update.request().key());
+            case Action.Delete delete -> EncodedItem.of(delete.request().key());
+            case Action.Check check -> EncodedItem.of(check.key());
         };
     }
 
@@ -169,12 +168,12 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
     }
 
     private Action action(Structure item, boolean collectionBytes) {
-        List<String> given = KINDS.stream().filter(item::has).toList();
+        Set<String> given = item.names();
         if (given.size() != 1) {
             throw DynamoDbException.validation(
                     "TransactItems can only contain one of Check, Put, Update or Delete");
         }
-        String kind = given.getFirst();
+        String kind = given.iterator().next();
         Structure action = Objects.requireNonNull(item.structure(kind));
         AttributeMap attributes =
                 Objects.requireNonNull(action.attributes(kind.equals("Put") ? "Item" : "Key"));
@@ -190,16 +189,18 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
                         "",
                         true,
                         collectionBytes);
-        Item value = attributes.item();
+
         return switch (kind) {
             case "Put" -> {
-                Requests.requireItemSize(value);
-                yield new Action.Put(new PutItem(table, EncodedItem.of(value), options));
+                Requests.requireItemSize(attributes.encoded());
+                yield new Action.Put(new PutItem(table, attributes.encoded(), options));
             }
-            case "Delete" -> new Action.Delete(new DeleteItem(table, value, options));
+            case "Delete" -> new Action.Delete(new DeleteItem(table, attributes.item(), options));
             case "Update" ->
-                    new Action.Update(new UpdateItem(table, value, expressions.update(), options));
-            default -> new Action.Check(table, value, options);
+                    new Action.Update(
+                            new UpdateItem(
+                                    table, attributes.item(), expressions.update(), options));
+            default -> new Action.Check(table, attributes.item(), options);
         };
     }
 
@@ -209,7 +210,7 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
         boolean isDeep =
                 attributes.fault() != null
                         && attributes.fault().kind() == ValueFault.Kind.DEEP_NESTING;
-        if (!isDeep || attributes.values().containsKey("")) {
+        if (!isDeep || attributes.hasEmptyName()) {
             checkValues(attributes, isItem);
         }
         ValidatedExpressions expressions = core.expressions().check(action, Wording.OLDER);
