@@ -43,7 +43,7 @@ final class RegionStorage extends SimulatedBulkStorage {
         CommandOutcome outcome =
                 region.result(proposer.load(List.of(command), region.deadlineNanos(), null))
                         .getFirst();
-        if (!(outcome instanceof LoadCommand.Loaded(LoadOutcome loaded))) {
+        if (!(outcome instanceof LoadCommand.Loaded(LoadOutcome loaded, _))) {
             throw SimulatedRegions.failure(outcome.toString());
         }
         if (loaded == LoadOutcome.LOAD_APPLIED) {

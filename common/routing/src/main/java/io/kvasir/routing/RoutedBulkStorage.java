@@ -18,13 +18,16 @@ import io.kvasir.proto.internal.v1.CutRequest;
 import io.kvasir.proto.internal.v1.CutResponse;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.LoadRequest;
 import io.kvasir.proto.internal.v1.ReadLogRequest;
 import io.kvasir.proto.internal.v1.ReadLogResponse;
+import io.kvasir.proto.internal.v1.RewindFence;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.Rewound;
 import io.kvasir.routing.bulk.ScanPage;
 import io.kvasir.routing.execute.Execution;
 import io.kvasir.routing.execute.bulk.LeadingPartRun;
@@ -45,7 +48,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -229,7 +231,14 @@ final class RoutedBulkStorage implements BulkStorage {
     public int fill(List<ItemRecord> records, Deadline deadline) {
         Map<ByteString, ItemRecord> last = new LinkedHashMap<>();
         records.forEach(record -> last.put(record.getKey(), record));
-        return load(OptionalLong.empty(), last.values(), deadline).stepScale();
+        return load(LoadRequest.getDefaultInstance(), last.values(), deadline).stepScale();
+    }
+
+    @Override
+    public Rewound rewind(RewindFence fence, List<ItemRecord> records, Deadline deadline) {
+        LoadRun.Result result =
+                load(LoadRequest.newBuilder().setRewind(fence).build(), records, deadline);
+        return new Rewound(result.versions(), result.stepScale());
     }
 
     /// Sends at most one request to a partition at a time. Otherwise a key's writes could overtake
@@ -241,19 +250,24 @@ final class RoutedBulkStorage implements BulkStorage {
         while (outcomes.size() < records.size()) {
             List<ItemRecord> group =
                     LoadRun.firstGroup(records.subList(outcomes.size(), records.size()));
-            outcomes.addAll(load(OptionalLong.of(generation), group, deadline).outcomes());
+            outcomes.addAll(
+                    load(
+                                    LoadRequest.newBuilder().setGeneration(generation).build(),
+                                    group,
+                                    deadline)
+                            .outcomes());
         }
         return outcomes;
     }
 
     private LoadRun.Result load(
-            OptionalLong generation, Collection<ItemRecord> records, Deadline deadline) {
+            LoadRequest kind, Collection<ItemRecord> records, Deadline deadline) {
         return execution
                 .network()
                 .await(
                         LoadRun.run(
                                 execution,
-                                generation,
+                                kind,
                                 records.stream().map(RoutedBulkStorage::measured).toList(),
                                 deadline));
     }

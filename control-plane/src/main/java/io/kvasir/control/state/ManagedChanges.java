@@ -134,6 +134,13 @@ public final class ManagedChanges {
                     "Resource cannot be deleted as it is currently protected against deletion."
                             + " Disable deletion protection first.");
         }
+        if (now.backupHolds().stream().anyMatch(ManagedState::isRewindHold)) {
+            throw new RequestFailedException(
+                    ErrorCode.TABLE_IN_USE,
+                    "Table "
+                            + table.name()
+                            + " is being rewound; wait for that, or cancel it: see `kvasir bulk list`");
+        }
         if (!now.backupHolds().isEmpty()) {
             throw new RequestFailedException(
                     ErrorCode.TABLE_IN_USE,

@@ -69,7 +69,11 @@ public final class TableRulesCodec {
             Duration retention = state.isReplicated() ? REGION_LOG_RETENTION : BACKUP_LOG_RETENTION;
             rules.getLogBuilder()
                     .setRetentionSeconds((int) retention.toSeconds())
-                    .setOldImages(isHeld);
+                    .setOldImages(
+                            !state.backupHolds().stream().allMatch(ManagedState::isRewindHold));
+            if (state.backupHolds().stream().anyMatch(ManagedState::isRewindHold)) {
+                rules.getLogBuilder().setTrackedSince(0);
+            }
         }
         if (state.isReplicated()) {
             Replication replication = state.replication().orElseThrow();

@@ -61,6 +61,38 @@ public record BulkRules(
                 updates);
     }
 
+    /// Whether the partition records the last write of each key, for a rewind.
+    public boolean tracksWrites() {
+        return log.isPresent() && log.get().hasTrackedSince();
+    }
+
+    /// Whether the partition has tracked every write after a version.
+    public boolean tracksWritesAfter(long version) {
+        return tracksWrites() && log.orElseThrow().getTrackedSince() <= version;
+    }
+
+    private BulkRules trackedIn(KeyspaceId table, List<PartitionState> owners) {
+        if (!tracksWrites()) {
+            return this;
+        }
+        long since =
+                owners.stream()
+                        .mapToLong(state ->
+                                state.tables()
+                                        .bulk(table)
+                                        .log()
+                                        .filter(LogRule::hasTrackedSince)
+                                        .map(LogRule::getTrackedSince)
+                                        .orElse(state.hybridTime()))
+                        .max()
+                        .orElse(0);
+        return new BulkRules(
+                log.map(rule -> rule.toBuilder().setTrackedSince(since).build()),
+                region,
+                writeMode,
+                updates);
+    }
+
     public Markers markers() {
         return log.map(rule -> Markers.fromWire(rule.getMarkers())).orElse(Markers.NONE);
     }
@@ -79,7 +111,7 @@ public record BulkRules(
 
     /// Applies these rules to a partition, or to the two that a merge joins. The log is complete
     /// from where it is in each; one that has no log yet starts at its present version. It keeps
-    /// the markers that each has.
+    /// the markers that each has. Tracked writes are complete by the same rule as the log.
     public BulkRules appliedTo(KeyspaceId table, List<PartitionState> partitions) {
         List<PartitionState> owners =
                 partitions.stream()
@@ -96,6 +128,7 @@ public record BulkRules(
                         .max()
                         .orElse(0);
         return loggedSince(since)
+                .trackedIn(table, owners)
                 .with(
                         owners.stream()
                                 .map(state -> state.tables().bulk(table).markers())

@@ -403,7 +403,10 @@ final class BulkRequests {
                         : OptionalLong.empty();
         List<LoadCommand> commands =
                 request.getRecordsList().stream()
-                        .map(record -> LoadCommand.fromWire(record, generation))
+                        .map(record ->
+                                request.hasRewind()
+                                        ? LoadCommand.fromWire(record, request.getRewind())
+                                        : LoadCommand.fromWire(record, generation))
                         .toList();
         List<KeyRange> ranges = commands.stream().map(load -> Access.only(load.key())).toList();
         return access.leader(request.getPartition(), ranges, caller)
@@ -427,6 +430,12 @@ final class BulkRequests {
                         .setHasClients(pacer.hasClients())
                         .setStepScale(pacer.stepScale());
         for (int i = 0; i < outcomes.size(); i++) {
+            if (commands.get(i).rewind().isPresent()) {
+                response.addVersions(
+                        outcomes.get(i) instanceof LoadCommand.Loaded loaded
+                                ? loaded.version()
+                                : 0);
+            }
             if (outcomes.get(i) instanceof WriteOutcome.Failed failed) {
                 response.addOutcomes(LoadOutcome.LOAD_OUTCOME_UNSPECIFIED);
                 // An unknown outcome must not be hidden behind another record's rejection.

@@ -28,6 +28,8 @@ public enum Space {
     COUNTED(0x81),
     /// The stamps of deleted items of global tables, by global key.
     TOMBSTONE(0x90),
+    /// The last write of each key since a rewind started, by global key.
+    TRACKED(0xA0),
     /// The marks that bulk updates leave on the items that they have evaluated, by global key.
     UPDATE_MARK(0xB0);
 

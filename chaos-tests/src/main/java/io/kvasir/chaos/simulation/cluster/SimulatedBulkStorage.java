@@ -8,10 +8,12 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.format.HybridTime;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ItemRecord;
+import io.kvasir.proto.internal.v1.RewindFence;
 import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.Rewound;
 import io.kvasir.routing.bulk.ScanPage;
 import io.kvasir.routing.events.RoutingEvents;
 import java.time.Duration;
@@ -100,6 +102,11 @@ public abstract class SimulatedBulkStorage implements BulkStorage {
         Bytes next = ItemCodec.fromWire(page.records().get(half).getKey());
         return new ScanPage(
                 page.records().subList(0, half), Optional.of(new KeyRange(next, range.end())));
+    }
+
+    @Override
+    public Rewound rewind(RewindFence fence, List<ItemRecord> records, Deadline deadline) {
+        throw new UnsupportedOperationException("no simulation rewinds a table");
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogRecord;
 import io.kvasir.proto.internal.v1.RestorePart;
 import io.kvasir.proto.internal.v1.RestorePoint;
+import io.kvasir.proto.internal.v1.RewindFence;
 import io.kvasir.proto.v1.Backup;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.RecoveryWindow;
@@ -40,6 +41,7 @@ import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.Rewound;
 import io.kvasir.routing.bulk.ScanPage;
 import io.kvasir.routing.map.ClusterMap;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -535,6 +537,11 @@ class IdleRecoveryTest {
         public Set<KeyspaceId> awaitChanges(
                 Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline) {
             throw new AssertionError();
+        }
+
+        @Override
+        public Rewound rewind(RewindFence fence, List<ItemRecord> records, Deadline deadline) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

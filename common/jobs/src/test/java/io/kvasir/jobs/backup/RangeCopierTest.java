@@ -20,10 +20,12 @@ import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogCopy;
 import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.RewindFence;
 import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.Rewound;
 import io.kvasir.routing.bulk.ScanPage;
 import java.io.IOException;
 import java.time.Duration;
@@ -115,6 +117,11 @@ class RangeCopierTest {
         @Override
         public ScanPage scan(KeyRange range, long above, boolean tombstones, Deadline deadline) {
             throw new AssertionError();
+        }
+
+        @Override
+        public Rewound rewind(RewindFence fence, List<ItemRecord> records, Deadline deadline) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -12,10 +12,12 @@ import io.kvasir.proto.Markers;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
 import io.kvasir.proto.internal.v1.LogRecord;
+import io.kvasir.proto.internal.v1.RewindFence;
 import io.kvasir.routing.bulk.BulkStorage;
 import io.kvasir.routing.bulk.Cut;
 import io.kvasir.routing.bulk.LogPage;
 import io.kvasir.routing.bulk.LogRead;
+import io.kvasir.routing.bulk.Rewound;
 import io.kvasir.routing.bulk.ScanPage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,6 +144,11 @@ final class RevertiblePartitions implements BulkStorage {
     public Set<KeyspaceId> awaitChanges(
             Map<KeyspaceId, Long> positions, Duration waitMax, Deadline deadline) {
         throw new AssertionError();
+    }
+
+    @Override
+    public Rewound rewind(RewindFence fence, List<ItemRecord> records, Deadline deadline) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

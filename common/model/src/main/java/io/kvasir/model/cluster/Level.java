@@ -49,6 +49,9 @@ public record Level(int value) implements Comparable<Level> {
     /// A strong read can carry the vote of the machine that forwards it.
     public static final Level READ_VOTES = REVERTED_DISKS;
 
+    /// Partitions track the last write of each key while a rewind runs.
+    public static final Level REWINDS = REVERTED_DISKS;
+
     /// The level of the previous release. Below it, a cluster opens its data and repairs its
     /// replicas, but evaluates no request. So only replays need to check for a level up to this
     /// one. After a release, raise it to that release's level, and delete the checks up to there.

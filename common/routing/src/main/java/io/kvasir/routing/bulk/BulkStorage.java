@@ -5,6 +5,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.RewindFence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,13 @@ public interface BulkStorage {
     ///   call, and this is the factor by which a small one may grow because of the replicas'
     ///   distance
     int fill(List<ItemRecord> records, Deadline deadline);
+
+    /// Puts or deletes items of a live table, each unless somebody else has written or deleted it
+    /// since a rewind's start. Waits for locked items, and yields to clients like [#fill]. Fails
+    /// with `PRECONDITION_FAILED` unless the table has been held for a rewind since that start.
+    ///
+    /// @param records of different keys
+    Rewound rewind(RewindFence fence, List<ItemRecord> records, Deadline deadline);
 
     /// Applies writes of other regions, each unless its key has a later one. Waits for locked
     /// items, for versions more than a second ahead, and for the table's rules to have this

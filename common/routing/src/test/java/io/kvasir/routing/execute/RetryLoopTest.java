@@ -21,6 +21,7 @@ import io.kvasir.proto.internal.v1.BulkScanResponse;
 import io.kvasir.proto.internal.v1.ChangedKeysRequest;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.ListShardsRequest;
+import io.kvasir.proto.internal.v1.LoadRequest;
 import io.kvasir.proto.internal.v1.ReadChangesRequest;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import io.kvasir.proto.internal.v1.TransactionId;
@@ -47,7 +48,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -306,6 +306,6 @@ class RetryLoopTest {
 
     private CompletableFuture<?> load() {
         ItemRecord record = ItemRecord.newBuilder().setKey(ItemCodec.toWire(KEY)).build();
-        return LoadRun.run(execution, OptionalLong.empty(), List.of(record), deadline);
+        return LoadRun.run(execution, LoadRequest.getDefaultInstance(), List.of(record), deadline);
     }
 }

@@ -9,17 +9,31 @@ import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ItemRecord;
 import io.kvasir.proto.internal.v1.LoadOutcome;
+import io.kvasir.proto.internal.v1.RewindFence;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A write of a restored, imported or replicated item.
+/// A write of a restored, imported, rewound or replicated item.
 ///
 /// @param key the item's global key
 /// @param generation present for a write of another region, which keeps its stamp; empty for one
-///   that fills a new table
-public record LoadCommand(Bytes key, KeyState state, OptionalLong generation)
+///   that fills a new table, and for a rewind's
+/// @param rewind present for the write of a rewind
+public record LoadCommand(
+        Bytes key, KeyState state, OptionalLong generation, Optional<Rewind> rewind)
         implements LeaderCommand {
+
+    /// The condition of a rewind's write.
+    ///
+    /// @param expected the version that the item must have, or 0 if it must not exist
+    public record Rewind(RewindFence fence, OptionalLong expected) {}
+
+    public LoadCommand(Bytes key, KeyState state, OptionalLong generation) {
+        this(key, state, generation, Optional.empty());
+    }
+
     public LoadCommand {
         Stamp stamp = state.stamp();
         if (GlobalKey.itemCollectionBytes(ByteBuffer.wrap(key.array())) == 0) {
@@ -50,6 +64,18 @@ public record LoadCommand(Bytes key, KeyState state, OptionalLong generation)
                 ItemCodec.fromWire(wire.getKey()), KeyState.fromWire(wire), generation);
     }
 
+    public static LoadCommand fromWire(ItemRecord wire, RewindFence fence) {
+        OptionalLong expected =
+                wire.hasExpectedVersion()
+                        ? OptionalLong.of(wire.getExpectedVersion())
+                        : OptionalLong.empty();
+        return new LoadCommand(
+                ItemCodec.fromWire(wire.getKey()),
+                KeyState.fromWire(wire),
+                OptionalLong.empty(),
+                Optional.of(new Rewind(fence, expected)));
+    }
+
     public boolean isReplicated() {
         return generation.isPresent();
     }
@@ -70,5 +96,12 @@ public record LoadCommand(Bytes key, KeyState state, OptionalLong generation)
     }
 
     /// The outcome of a load that was evaluated.
-    public record Loaded(LoadOutcome outcome) implements CommandOutcome {}
+    ///
+    /// @param version for a rewind, that of the job's write; otherwise 0
+    public record Loaded(LoadOutcome outcome, long version) implements CommandOutcome {
+
+        public Loaded(LoadOutcome outcome) {
+            this(outcome, 0);
+        }
+    }
 }

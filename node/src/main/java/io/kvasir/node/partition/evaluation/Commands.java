@@ -68,9 +68,8 @@ public final class Commands {
         mutations = TtlEntries.withIndexEntries(tables, ttlSeconds, mutations);
         return new Result(
                 written.outcome(),
-                command instanceof LoadCommand load && load.isReplicated()
-                        ? ItemChanges.withReplicatedRecords(
-                                tables, version, load.state().stamp(), mutations, view)
+                command instanceof LoadCommand load
+                        ? ItemChanges.withLoadRecords(tables, version, load, mutations, view)
                         : ItemChanges.withChangeRecords(tables, version, false, mutations, view));
     }
 }

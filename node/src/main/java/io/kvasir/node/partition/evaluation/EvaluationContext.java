@@ -58,6 +58,12 @@ public record EvaluationContext(
                         .isPresent();
     }
 
+    /// Whether a rewind of the item's table is running.
+    boolean tracksWrites(Bytes globalKey) {
+        return !tables.rules().isEmpty()
+                && tables.bulk(GlobalKey.keyspaceOf(globalKey)).tracksWrites();
+    }
+
     /// Whether the item's table is a multi-active global table.
     boolean isGlobal(Bytes globalKey) {
         return !tables.rules().isEmpty()

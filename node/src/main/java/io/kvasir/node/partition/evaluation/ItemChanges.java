@@ -9,6 +9,8 @@ import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.partition.bulk.TrackedWrite;
+import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.format.KeyState;
 import io.kvasir.node.partition.format.Stamp;
 import io.kvasir.node.partition.format.StoredItem;
@@ -35,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The change capture for items. It records the changes that affect a global secondary index, and
 /// all changes to a table with a stream or a change log. A global table's deletions also leave
-/// tombstones.
+/// tombstones, and during a rewind every write leaves a [TrackedWrite].
 public final class ItemChanges {
     private final KnownTables tables;
     private final long version;
     private final boolean expired;
     private final @Nullable Stamp replicated;
+    private final long writer;
     private final Function<Bytes, @Nullable Bytes> view;
 
     private ItemChanges(
@@ -48,11 +51,13 @@ public final class ItemChanges {
             long version,
             boolean expired,
             @Nullable Stamp replicated,
+            long writer,
             Function<Bytes, @Nullable Bytes> view) {
         this.tables = tables;
         this.version = version;
         this.expired = expired;
         this.replicated = replicated;
+        this.writer = writer;
         this.view = view;
     }
 
@@ -69,18 +74,24 @@ public final class ItemChanges {
             Function<Bytes, @Nullable Bytes> view) {
         return tables.rules().isEmpty() || Safeguard.CHANGE_LOG.isOff()
                 ? mutations
-                : new ItemChanges(tables, version, expired, null, view)
+                : new ItemChanges(tables, version, expired, null, TrackedWrite.NO_REWIND, view)
                         .withChangeRecords(mutations);
     }
 
-    /// Like `withChangeRecords`, for the write of another region that has this stamp.
-    static List<Mutation> withReplicatedRecords(
+    /// Like `withChangeRecords`, for a load. The write of another region keeps its stamp.
+    static List<Mutation> withLoadRecords(
             KnownTables tables,
             long version,
-            Stamp stamp,
+            LoadCommand load,
             List<Mutation> mutations,
             Function<Bytes, @Nullable Bytes> view) {
-        return new ItemChanges(tables, version, stamp.expired(), stamp, view)
+        Stamp stamp = load.isReplicated() ? load.state().stamp() : null;
+        long writer =
+                load.rewind()
+                        .map(rewind -> rewind.fence().getWriter())
+                        .orElse(TrackedWrite.NO_REWIND);
+        return new ItemChanges(
+                        tables, version, stamp != null && stamp.expired(), stamp, writer, view)
                 .withChangeRecords(mutations);
     }
 
@@ -130,6 +141,9 @@ public final class ItemChanges {
         }
         if (newItem == null && rules.bulk().region().isPresent()) {
             into.add(Tombstones.put(globalKey, deletion(oldItem, deletedAt), version));
+        }
+        if (!expired && rules.bulk().tracksWrites()) {
+            into.add(new TrackedWrite(version, writer).mutation(globalKey));
         }
     }
 

@@ -4,6 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.partition.bulk.Tombstones;
+import io.kvasir.node.partition.bulk.TrackedWrite;
 import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.KeyState;
@@ -18,8 +19,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The evaluator of restored, imported and replicated writes. They are not checked against indexes:
-/// the item exists elsewhere, and an index leaves out what does not fit it.
+/// The evaluator of restored, imported, rewound and replicated writes. They are not checked against
+/// indexes: the item exists or existed elsewhere, and an index leaves out what does not fit it.
 final class LoadEvaluator {
     private LoadEvaluator() {}
 
@@ -30,6 +31,9 @@ final class LoadEvaluator {
                     new WriteOutcome.Conflicted(lock.transaction(), lock.ageMs(context.nowMs())),
                     List.of());
         }
+        if (load.rewind().isPresent()) {
+            return rewind(load, load.rewind().get(), context);
+        }
         LoadOutcome outcome =
                 load.isReplicated() ? lastWriterWins(load, context) : LoadOutcome.LOAD_APPLIED;
         return new Commands.Result(
@@ -37,6 +41,31 @@ final class LoadEvaluator {
                 outcome == LoadOutcome.LOAD_APPLIED
                         ? List.of(mutation(load, context.version()))
                         : List.of());
+    }
+
+    private static Commands.Result rewind(
+            LoadCommand load, LoadCommand.Rewind rewind, EvaluationContext context) {
+        TrackedWrite last = TrackedWrite.of(load.key(), context.view());
+        if (last != null && last.writer() == rewind.fence().getWriter()) {
+            return new Commands.Result(
+                    new LoadCommand.Loaded(LoadOutcome.LOAD_DUPLICATE, last.version()), List.of());
+        }
+        if ((last != null && last.version() > rewind.fence().getStart())
+                || (rewind.expected().isPresent()
+                        && rewind.expected().getAsLong() != itemVersion(load.key(), context))) {
+            return new Commands.Result(
+                    new LoadCommand.Loaded(LoadOutcome.LOAD_SUPERSEDED), List.of());
+        }
+        return new Commands.Result(
+                new LoadCommand.Loaded(LoadOutcome.LOAD_APPLIED, context.version()),
+                List.of(mutation(load, context.version())));
+    }
+
+    /// @return 0 if the item does not exist
+    private static long itemVersion(Bytes globalKey, EvaluationContext context) {
+        Bytes key = Space.ITEM.key(globalKey);
+        Bytes item = context.view().apply(key);
+        return item == null ? 0 : StoredItem.decode(key, item).version();
     }
 
     private static LoadOutcome lastWriterWins(LoadCommand load, EvaluationContext context) {

@@ -54,7 +54,7 @@ public final class WriteAdmission {
         if (state.isDropped(table) || mode == WriteMode.WRITE_MODE_FROZEN) {
             return Failed.of(ErrorCode.TABLE_NOT_FOUND, "the table was deleted");
         }
-        if (command instanceof LoadCommand load) {
+        if (command instanceof LoadCommand load && load.rewind().isEmpty()) {
             return load.isReplicated()
                     ? ofReplicated(load, rules, nowMs)
                     : ofFill(mode, state.tables().rules(table).isPresent());
@@ -63,6 +63,12 @@ public final class WriteAdmission {
             return Failed.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "this replica of the global table is being removed; write to another region");
+        }
+        if (command instanceof LoadCommand load
+                && !rules.tracksWritesAfter(load.rewind().orElseThrow().fence().getStart())) {
+            return Failed.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the partition no longer knows which items were written since the rewind started");
         }
         return mode == WriteMode.WRITE_MODE_FILLING
                 ? Failed.of(ErrorCode.REJECTED, "the table is still being filled")

@@ -340,12 +340,14 @@ public final class WriteEvaluator {
     private static Evaluation delete(
             WriteCommand command, EvaluationContext context, Bytes key, Before before) {
         long version = context.version();
-        // In two cases, an item that appears absent is deleted anyway. A global table needs the
+        // In three cases, an item that appears absent is deleted anyway. A global table needs the
         // tombstone, because an earlier put may still be on its way from another region. And an
-        // expired item may be stored but hidden, and would return when TTL is disabled.
+        // expired item may be stored but hidden, and would return when TTL is disabled. A running
+        // rewind must not put the item back.
         boolean changes =
                 before.exists()
                         || context.isGlobal(command.key())
+                        || context.tracksWrites(command.key())
                         || (!command.withExpired() && context.hidesExpired(command.key()));
         Optional<Bytes> returned =
                 command.returned() == ReturnedAttributes.NONE

@@ -23,7 +23,8 @@ public enum RangeData {
     COUNT,
     COUNTED,
     TOMBSTONE,
-    UPDATE_MARK;
+    UPDATE_MARK,
+    TRACKED;
 
     /// Returns the store key range of this kind, or null if no record can belong to the range
     /// alone.
@@ -41,6 +42,7 @@ public enum RangeData {
             case COUNTED -> Space.COUNTED.range(range);
             case TOMBSTONE -> Space.TOMBSTONE.range(range);
             case UPDATE_MARK -> Space.UPDATE_MARK.range(range);
+            case TRACKED -> Space.TRACKED.range(range);
         };
     }
 
@@ -58,7 +60,8 @@ public enum RangeData {
                 || this == LOCAL_INDEX
                 || this == TOKEN
                 || this == TOMBSTONE
-                || this == UPDATE_MARK;
+                || this == UPDATE_MARK
+                || this == TRACKED;
     }
 
     /// Returns the store key ranges of all data that belongs to a range of global keys.

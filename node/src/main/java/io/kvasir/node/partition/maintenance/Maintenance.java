@@ -10,6 +10,7 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.TtlRule;
+import io.kvasir.node.partition.bulk.TrackedWrite;
 import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.evaluation.TokenRecord;
 import io.kvasir.node.partition.format.RangeData;
@@ -95,6 +96,7 @@ public final class Maintenance {
                                         keyspace,
                                         assigned.streams(),
                                         known.map(TableRules::streams).orElse(TableStreams.NONE)));
+        mutations.addAll(TrackedWrite.removal(state, keyspace, applied.bulk()));
         mutations.add(IndexedTtl.refreshing(applied, level).mutation(keyspace));
         return mutations;
     }

@@ -15,6 +15,7 @@ import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.TableStreams;
 import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.TtlSweep;
+import io.kvasir.node.partition.bulk.TrackedWrite;
 import io.kvasir.node.partition.count.Counts;
 import io.kvasir.node.partition.evaluation.FeedEvaluator;
 import io.kvasir.node.partition.format.RangeData;
@@ -234,6 +235,8 @@ public final class Merges {
                                                     .map(TableRules::sessions)
                                                     .orElse(FeedSessions.NONE)));
             mutations.addAll(FeedEvaluator.ended(keyspace, sessions, whole.sessions()));
+            mutations.addAll(TrackedWrite.removal(left, keyspace, whole.bulk()));
+            mutations.addAll(TrackedWrite.removal(right, keyspace, whole.bulk()));
             if (!here.equals(Optional.of(whole)) && !left.isDropped(keyspace)) {
                 mutations.add(whole.mutation(keyspace));
             }

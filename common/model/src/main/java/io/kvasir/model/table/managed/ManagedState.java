@@ -8,7 +8,7 @@ import java.util.Optional;
 /// The part of a table's metadata that backups and global tables maintain. `CreateTable` and
 /// `UpdateTable` cannot set it.
 ///
-/// @param backupHolds the ids of the backups that are being created
+/// @param backupHolds the ids of the backups that are being created, and of the running rewinds
 /// @param fill the id of the job that fills the table, which is CREATING meanwhile
 /// @param strongReplicas the regions of a strongly consistent global table
 /// @param retainedUntil how long a deleted table is kept at most, so that its last writes can be
@@ -31,6 +31,9 @@ public record ManagedState(
         boolean declinesRecovery,
         List<String> bulkUpdates)
         implements ManagedStateBuilder.With {
+    /// The prefix of a rewind's hold, which makes the partitions track writes.
+    public static final String REWIND_HOLD = "rewind-";
+
     public static final ManagedState NONE =
             new ManagedState(
                     Optional.empty(),
@@ -54,6 +57,10 @@ public record ManagedState(
     /// Whether the table is a replica of a multi-active global table.
     public boolean isReplicated() {
         return replication.filter(each -> each.origin() != 0).isPresent();
+    }
+
+    public static boolean isRewindHold(String hold) {
+        return hold.startsWith(REWIND_HOLD);
     }
 
     public boolean awaitsDefaultRecovery() {

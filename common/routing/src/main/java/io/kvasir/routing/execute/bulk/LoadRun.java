@@ -1,5 +1,6 @@
 package io.kvasir.routing.execute.bulk;
 
+import com.google.common.primitives.Longs;
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.error.RequestFailure;
@@ -19,18 +20,19 @@ import io.kvasir.routing.retry.RetryRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A run of restored, imported or replicated writes. All are safe to resend, also when throttled.
+/// A run of restored, imported, rewound or replicated writes. All are safe to resend, also when
+/// throttled.
 public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     private static final long GROUP_BYTES_MAX = 512 << 10;
     private static final int GROUP_RECORDS_MAX = 512;
 
     /// @param outcomes one for each record
+    /// @param versions one for each record; see `LoadResponse`
     /// @param stepScale the lowest of the nodes that reported clients; 0 if none did
-    public record Result(List<LoadOutcome> outcomes, int stepScale) {}
+    public record Result(List<LoadOutcome> outcomes, List<Long> versions, int stepScale) {}
 
     record Load(int index, Bytes key, ItemRecord record) implements KeyedRun.Pending {
         @Override
@@ -40,29 +42,28 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     }
 
     private final Execution execution;
-    private final OptionalLong generation;
+    private final LoadRequest kind;
     private final LoadOutcome[] outcomes;
+    private final long[] versions;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final AtomicInteger stepScale = new AtomicInteger();
 
-    private LoadRun(Execution execution, OptionalLong generation, int records, Deadline deadline) {
+    private LoadRun(Execution execution, LoadRequest kind, int records, Deadline deadline) {
         super(execution, deadline);
         this.execution = execution;
-        this.generation = generation;
+        this.kind = kind;
+        this.versions = new long[records];
         this.outcomes = new LoadOutcome[records];
     }
 
-    /// @param generation present for replicated writes
+    /// @param kind a request with only the fields that say what kind of writes these are
     /// @return fails as soon as one record does; others may have been written
     public static CompletableFuture<Result> run(
-            Execution execution,
-            OptionalLong generation,
-            List<ItemRecord> records,
-            Deadline deadline) {
+            Execution execution, LoadRequest kind, List<ItemRecord> records, Deadline deadline) {
         List<Load> loads = new ArrayList<>(records.size());
         records.forEach(record ->
                 loads.add(new Load(loads.size(), ItemCodec.fromWire(record.getKey()), record)));
-        LoadRun run = new LoadRun(execution, generation, loads.size(), deadline);
+        LoadRun run = new LoadRun(execution, kind, loads.size(), deadline);
         run.start(loads);
         return run.result;
     }
@@ -92,8 +93,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
     protected CompletableFuture<Attempt<LoadResponse>> attempt(
             Partition partition, List<Load> loads, Deadline deadline, int failures) {
         LoadRequest.Builder request =
-                LoadRequest.newBuilder().setPartition(execution.calls().ref(partition));
-        generation.ifPresent(request::setGeneration);
+                kind.toBuilder().setPartition(execution.calls().ref(partition));
         loads.forEach(load -> request.addRecords(load.record));
         return execution
                 .calls()
@@ -123,6 +123,7 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
                 again.add(loads.get(i));
             } else {
                 outcomes[loads.get(i).index] = reply.getOutcomes(i);
+                versions[loads.get(i).index] = kind.hasRewind() ? reply.getVersions(i) : 0;
                 ended();
             }
         }
@@ -143,6 +144,6 @@ public final class LoadRun extends KeyedRun<LoadRun.Load, LoadResponse> {
 
     @Override
     protected void finish() {
-        result.complete(new Result(List.of(outcomes), stepScale.get()));
+        result.complete(new Result(List.of(outcomes), Longs.asList(versions), stepScale.get()));
     }
 }
