@@ -56,6 +56,13 @@ public final class RequestKeyspaces {
     }
 
     public static int ofKey(ByteString key) {
-        return GlobalKey.keyspaceNumber(key.asReadOnlyByteBuffer());
+        if (key.size() < GlobalKey.KEYSPACE_BYTES) {
+            return NONE;
+        }
+        int keyspace = 0;
+        for (int i = 0; i < GlobalKey.KEYSPACE_BYTES; i++) {
+            keyspace = keyspace << Byte.SIZE | (key.byteAt(i) & 0xFF);
+        }
+        return keyspace;
     }
 }

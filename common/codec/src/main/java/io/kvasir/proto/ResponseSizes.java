@@ -45,6 +45,16 @@ public final class ResponseSizes {
                 : 0;
     }
 
+    /// Sets the limit for the operation that was added last. Most requests need no list of limits.
+    public static void limitLast(WriteRequest.Builder request, int bytesMax) {
+        if (bytesMax > 0) {
+            while (request.getReturnedBytesMaxCount() < request.getOperationsCount() - 1) {
+                request.addReturnedBytesMax(0);
+            }
+            request.addReturnedBytesMax(bytesMax);
+        }
+    }
+
     /// Whether an operation can return attributes.
     public static boolean returnsItem(WriteOperation operation) {
         return operation.getReturnValues() != ReturnValues.NONE

@@ -29,13 +29,13 @@ import io.kvasir.routing.request.BatchGetReply.ItemsOfTable;
 import io.kvasir.routing.request.BatchWrite;
 import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.EncodedItem;
+import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.ReplyInfo;
 import io.kvasir.routing.session.SessionToken;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
@@ -63,7 +63,7 @@ final class Batches {
     }
 
     CompletableFuture<BatchGetReply> get(BatchGet request, Caller caller) {
-        int keys = request.parts().stream().mapToInt(table -> table.keys().size()).sum();
+        int keys = request.keyCount();
         if (keys < 1 || keys > Limits.BATCH_GET_KEYS_MAX) {
             throw new InvalidArgumentException(
                     "A batch get has "
@@ -72,7 +72,8 @@ final class Batches {
                             + Limits.BATCH_GET_KEYS_MAX);
         }
         List<TableName> names = request.parts().stream().map(KeysOfTable::table).toList();
-        return tables(names, caller.deadline()).thenCompose(tables -> get(request, tables, caller));
+        return catalog.serving(names, caller.deadline())
+                .thenCompose(tables -> get(request, tables, caller));
     }
 
     CompletableFuture<BatchWriteReply> write(BatchWrite request, Deadline deadline) {
@@ -85,16 +86,17 @@ final class Batches {
                             + Limits.BATCH_WRITE_OPERATIONS_MAX);
         }
         List<TableName> names = request.entries().stream().map(BatchWrite.Entry::table).toList();
-        return tables(names, deadline).thenCompose(tables -> write(request, tables, deadline));
+        return catalog.serving(names, deadline)
+                .thenCompose(tables -> write(request, tables, deadline));
     }
 
     private CompletableFuture<BatchGetReply> get(
-            BatchGet request, SequencedMap<TableName, Table> tables, Caller caller) {
-        Set<Bytes> seen = new HashSet<>();
+            BatchGet request, List<Table> tables, Caller caller) {
+        Set<Bytes> seen = HashSet.newHashSet(request.keyCount());
         List<CompletableFuture<List<ReadOutcome>>> parts = new ArrayList<>();
         List<List<KeyRead>> prepared = new ArrayList<>();
         for (KeysOfTable keys : request.parts()) {
-            Table table = Objects.requireNonNull(tables.get(keys.table()));
+            Table table = tables.get(prepared.size());
             var projection = preparation.projection(table, keys.projection(), keys.substitutions());
             prepared.add(reads(table, keys, projection, seen, caller.allowance()));
         }
@@ -159,12 +161,13 @@ final class Batches {
             Set<Bytes> seen,
             Allowance allowance) {
         List<KeyRead> reads = new ArrayList<>(keys.keys().size());
+        ReadOptions options = preparation.options(keys.options()).withAllowance(allowance);
         for (Item key : keys.keys()) {
-            KeyRead read = preparation.get(table, key, keys.options(), projection);
+            KeyRead read = preparation.get(table, key, options, projection);
             if (!seen.add(read.key())) {
                 throw new InvalidArgumentException(DUPLICATES);
             }
-            reads.add(read.with(allowance));
+            reads.add(read);
         }
         return reads;
     }
@@ -178,7 +181,7 @@ final class Batches {
         Space space = new Space(request);
         for (int t = 0; t < outcomes.size(); t++) {
             KeysOfTable keys = request.parts().get(t);
-            List<EncodedItem> items = new ArrayList<>();
+            List<EncodedItem> items = new ArrayList<>(keys.keys().size());
             List<Item> rest = new ArrayList<>();
             double unitsOfTable = 0;
             for (int i = 0; i < outcomes.get(t).size(); i++) {
@@ -196,7 +199,7 @@ final class Batches {
                         unitsOfTable +=
                                 CapacityUnits.ofRead(size, RoutedDataPlane.mode(keys.options()));
                         staleness = Math.max(staleness, done.stalenessMillis());
-                        session = session.merge(done.session());
+                        session = done.after(session);
                     }
                     case ReadOutcome.Failed failed -> {
                         requireTransient(failed.failure());
@@ -229,12 +232,12 @@ final class Batches {
     }
 
     private CompletableFuture<BatchWriteReply> write(
-            BatchWrite request, SequencedMap<TableName, Table> tables, Deadline deadline) {
+            BatchWrite request, List<Table> tables, Deadline deadline) {
         Set<Bytes> seen = new HashSet<>();
         List<KeyWrite> writes = new ArrayList<>(request.entries().size());
         long bytes = 0;
         for (BatchWrite.Entry entry : request.entries()) {
-            Table table = Objects.requireNonNull(tables.get(entry.table()));
+            Table table = tables.get(writes.size());
             KeyWrite write = preparation.write(table, entry, request);
             if (!seen.add(write.key())) {
                 throw new InvalidArgumentException(DUPLICATES);
@@ -285,18 +288,5 @@ final class Batches {
             case UNAVAILABLE, DEADLINE_EXCEEDED, THROTTLED -> {}
             default -> throw failure.toException();
         }
-    }
-
-    private CompletableFuture<SequencedMap<TableName, Table>> tables(
-            List<TableName> names, Deadline deadline) {
-        SequencedMap<TableName, CompletableFuture<Table>> requested = new LinkedHashMap<>();
-        names.forEach(name ->
-                requested.computeIfAbsent(name, absent -> catalog.serving(absent, deadline)));
-        return CompletableFuture.allOf(requested.values().toArray(CompletableFuture[]::new))
-                .thenApply(all -> {
-                    SequencedMap<TableName, Table> tables = new LinkedHashMap<>();
-                    requested.forEach((name, table) -> tables.put(name, table.join()));
-                    return tables;
-                });
     }
 }

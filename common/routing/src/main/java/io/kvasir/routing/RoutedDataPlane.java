@@ -94,14 +94,11 @@ final class RoutedDataPlane implements DataPlane {
     @Override
     @SuppressWarnings("unchecked") // Each case returns the reply type of its request.
     public <R> CompletableFuture<R> execute(DataRequest<R> request, Caller caller) {
-        CompletableFuture<R> reply;
         try {
-            reply = (CompletableFuture<R>) route(request, caller);
+            return (CompletableFuture<R>) route(request, caller);
         } catch (RuntimeException e) {
-            reply = CompletableFuture.failedFuture(e);
+            return failed(e);
         }
-        return reply.exceptionallyCompose(
-                thrown -> CompletableFuture.failedFuture(asFailure(thrown)));
     }
 
     private CompletableFuture<?> route(DataRequest<?> request, Caller caller) {
@@ -127,10 +124,10 @@ final class RoutedDataPlane implements DataPlane {
             case Scan scan -> withTable(scan.table(), caller, table -> scan(table, scan, caller));
             case SearchVectors search ->
                     withTable(search.table(), caller, table -> search(table, search, caller));
-            case BatchGet batch -> batches.get(batch, caller);
-            case BatchWrite batch -> batches.write(batch, caller.deadline());
-            case TransactGet transaction -> transactions.get(transaction, caller);
-            case TransactWrite transaction -> transactions.write(transaction, caller);
+            case BatchGet batch -> translated(batches.get(batch, caller));
+            case BatchWrite batch -> translated(batches.write(batch, caller.deadline()));
+            case TransactGet transaction -> translated(transactions.get(transaction, caller));
+            case TransactWrite transaction -> translated(transactions.write(transaction, caller));
         };
     }
 
@@ -259,7 +256,7 @@ final class RoutedDataPlane implements DataPlane {
                                 ? Optional.of(EncodedItem.of(stored.getItem()))
                                 : Optional.empty(),
                         new ReplyInfo(
-                                done.session(),
+                                done.after(SessionToken.NONE),
                                 done.stalenessMillis(),
                                 CapacityUnits.ofRead(stored.getSizeBytes(), mode(options))));
             }
@@ -328,11 +325,19 @@ final class RoutedDataPlane implements DataPlane {
                                                 new RequestFailedException(
                                                         ErrorCode.TABLE_NOT_FOUND,
                                                         "another table now has the name " + name));
-        return catalog.serving(name, deadline)
-                .thenCompose(table ->
-                        request.apply(table)
-                                .exceptionallyCompose(
-                                        thrown -> again(table, thrown, deadline, request)));
+        Table known = catalog.cached(name);
+        return known != null
+                ? run(known, deadline, request)
+                : translated(
+                        catalog.serving(name, deadline)
+                                .thenCompose(table -> run(table, deadline, request)));
+    }
+
+    private <T> CompletableFuture<T> run(
+            Table table, Deadline deadline, Function<Table, CompletableFuture<T>> request) {
+        return request.apply(table)
+                .exceptionallyCompose(
+                        thrown -> translated(again(table, thrown, deadline, request)));
     }
 
     /// Retries a request that a node rejected because its table or index was deleted, if a new one
@@ -351,6 +356,14 @@ final class RoutedDataPlane implements DataPlane {
                         table.equals(known)
                                 ? CompletableFuture.failedFuture(thrown)
                                 : request.apply(table));
+    }
+
+    private static <T> CompletableFuture<T> translated(CompletableFuture<T> reply) {
+        return reply.exceptionallyCompose(RoutedDataPlane::failed);
+    }
+
+    private static <T> CompletableFuture<T> failed(Throwable thrown) {
+        return CompletableFuture.failedFuture(asFailure(thrown));
     }
 
     private static RequestFailedException asFailure(Throwable thrown) {

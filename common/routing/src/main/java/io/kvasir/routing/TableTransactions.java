@@ -55,7 +55,7 @@ final class TableTransactions {
     CompletableFuture<TransactionOutcome> write(TransactWrite request, Caller caller) {
         Deadline deadline = caller.deadline();
         requireCount(request.actions().size());
-        return tables(
+        return catalog.serving(
                         request.actions().stream().map(TransactWrite.Action::table).toList(),
                         deadline)
                 .thenCompose(tables -> {
@@ -147,7 +147,7 @@ final class TableTransactions {
     CompletableFuture<TransactGetReply> get(TransactGet request, Caller caller) {
         Deadline deadline = caller.deadline();
         requireCount(request.items().size());
-        return tables(request.items().stream().map(GetItem::table).toList(), deadline)
+        return catalog.serving(request.items().stream().map(GetItem::table).toList(), deadline)
                 .thenCompose(tables -> {
                     List<KeyRead> reads = new ArrayList<>();
                     for (int i = 0; i < tables.size(); i++) {
@@ -180,14 +180,6 @@ final class TableTransactions {
                         ? Optional.of(EncodedItem.of(done.item().getItem()))
                         : Optional.empty(),
                 done.item().getSizeBytes());
-    }
-
-    private CompletableFuture<List<Table>> tables(
-            List<io.kvasir.model.table.TableName> names, Deadline deadline) {
-        List<CompletableFuture<Table>> requested =
-                names.stream().map(name -> catalog.serving(name, deadline)).toList();
-        return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
-                .thenApply(all -> requested.stream().map(CompletableFuture::join).toList());
     }
 
     private static void requireCount(int count) {

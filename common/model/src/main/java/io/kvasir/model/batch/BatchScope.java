@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// so requests that arrive together share messages, syncs and thread wake-ups. Code in a scope must
 /// therefore never wait for work that it has deferred.
 public final class BatchScope {
-    private static final ThreadLocal<@Nullable ArrayDeque<Runnable>> DEFERRED = new ThreadLocal<>();
+    /// A thread reuses its instance for all its scopes.
+    private static final ThreadLocal<@Nullable BatchScope> OWN = new ThreadLocal<>();
+
+    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+    private boolean isOpen;
 
     private record Gathered<T>(Consumer<List<T>> receiver, List<T> items) implements Runnable {
         @Override
@@ -23,18 +27,28 @@ public final class BatchScope {
 
     /// Runs `work` in a scope, and then all deferred work, including what that defers in turn.
     public static void run(Runnable work) {
-        if (DEFERRED.get() != null) {
+        BatchScope scope = OWN.get();
+        if (scope == null) {
+            scope = new BatchScope();
+            OWN.set(scope);
+        }
+        if (scope.isOpen) {
             work.run();
             return;
         }
-        ArrayDeque<Runnable> deferred = new ArrayDeque<>();
-        deferred.add(work);
-        DEFERRED.set(deferred);
+        scope.deferred.add(work);
+        scope.isOpen = true;
         try {
-            drain(deferred);
+            drain(scope.deferred);
         } finally {
-            DEFERRED.set(null);
+            scope.isOpen = false;
         }
+    }
+
+    /// @return null outside a scope
+    private static @Nullable ArrayDeque<Runnable> deferred() {
+        BatchScope scope = OWN.get();
+        return scope != null && scope.isOpen ? scope.deferred : null;
     }
 
     /// Runs all tasks even if one throws, because requests wait for them.
@@ -54,7 +68,7 @@ public final class BatchScope {
     ///
     /// @param work must not block or throw
     public static void defer(Runnable work) {
-        ArrayDeque<Runnable> deferred = DEFERRED.get();
+        ArrayDeque<Runnable> deferred = deferred();
         if (deferred == null) {
             work.run();
         } else {
@@ -67,7 +81,7 @@ public final class BatchScope {
     /// @param receiver the same instance for all items of one batch
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // a receiver has one type of items
     public static <T> void gather(Consumer<List<T>> receiver, T item) {
-        ArrayDeque<Runnable> deferred = DEFERRED.get();
+        ArrayDeque<Runnable> deferred = deferred();
         if (deferred == null) {
             receiver.accept(List.of(item));
             return;

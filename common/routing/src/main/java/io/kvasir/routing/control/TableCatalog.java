@@ -14,6 +14,8 @@ import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.rpc.Deadlines;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,9 +47,9 @@ public final class TableCatalog {
     /// Returns a table that serves requests. Fails with TABLE_NOT_FOUND if it does not exist or
     /// does not serve, and with UNAVAILABLE if the lookup fails.
     public CompletableFuture<Table> serving(TableName name, Deadline deadline) {
-        Optional<Table> known = cache.map().table(name);
-        if (known.isPresent() && serves(known.get())) {
-            return CompletableFuture.completedFuture(known.get());
+        Table known = cached(name);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
         }
         if (isAbsent(name)) {
             return CompletableFuture.failedFuture(notFound(name));
@@ -59,6 +61,27 @@ public final class TableCatalog {
                     }
                     return table;
                 });
+    }
+
+    /// Like the other `serving`, with a table for each name.
+    public CompletableFuture<List<Table>> serving(List<TableName> names, Deadline deadline) {
+        List<Table> tables = new ArrayList<>(names.size());
+        for (TableName name : names) {
+            Table known = cached(name);
+            if (known == null) {
+                var requested = names.stream().map(each -> serving(each, deadline)).toList();
+                return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
+                        .thenApply(all -> requested.stream().map(CompletableFuture::join).toList());
+            }
+            tables.add(known);
+        }
+        return CompletableFuture.completedFuture(tables);
+    }
+
+    /// @return null unless the map has the table, and it serves requests
+    public @Nullable Table cached(TableName name) {
+        Table known = cache.map().table(name).orElse(null);
+        return known != null && serves(known) ? known : null;
     }
 
     /// Reads a table from the control plane's leader, and leaves the cache unchanged.

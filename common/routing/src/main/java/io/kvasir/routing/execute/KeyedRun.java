@@ -29,7 +29,15 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
         long wireBytes();
     }
 
-    private record Group<P>(Partition partition, List<P> operations) {}
+    private static final class Group<P> {
+        final Partition partition;
+        final List<P> operations = new ArrayList<>();
+        long bytes;
+
+        Group(Partition partition) {
+            this.partition = partition;
+        }
+    }
 
     /// The operations of a group to retry, and the reason.
     ///
@@ -92,22 +100,20 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
     private List<Group<P>> groups(ClusterMap map, List<P> operations) {
         // Partitions are compared by identity, not by id. A node's correction can replace part of a
         // partition in the map, and the remaining pieces then have the same id.
-        IdentityHashMap<Partition, Group<P>> open = new IdentityHashMap<>();
-        IdentityHashMap<Partition, Long> bytes = new IdentityHashMap<>();
+        IdentityHashMap<Partition, Group<P>> open = new IdentityHashMap<>(4);
         List<Group<P>> groups = new ArrayList<>();
         for (P operation : operations) {
             Partition partition = map.at(operation.key()).orElseThrow();
-            long sum = bytes.merge(partition, operation.wireBytes(), Long::sum);
             Group<P> group = open.get(partition);
             if (group == null
-                    || sum > groupBytesMax()
-                    || !canShareRequest(group.operations().getFirst(), operation)) {
-                group = new Group<>(partition, new ArrayList<>());
+                    || group.bytes + operation.wireBytes() > groupBytesMax()
+                    || !canShareRequest(group.operations.getFirst(), operation)) {
+                group = new Group<>(partition);
                 groups.add(group);
                 open.put(partition, group);
-                bytes.put(partition, operation.wireBytes());
             }
-            group.operations().add(operation);
+            group.bytes += operation.wireBytes();
+            group.operations.add(operation);
         }
         return groups;
     }
@@ -135,12 +141,12 @@ public abstract class KeyedRun<P extends KeyedRun.Pending, R> {
             }
             List<Group<P>> groups = groups(map, operations);
             if (groups.size() == 1) {
-                sendTo(groups.getFirst().partition());
+                sendTo(groups.getFirst().partition);
                 return;
             }
             BatchScope.run(() -> {
                 for (Group<P> group : groups) {
-                    new GroupLoop(this, group.operations()).sendTo(group.partition());
+                    new GroupLoop(this, group.operations).sendTo(group.partition);
                 }
             });
         }

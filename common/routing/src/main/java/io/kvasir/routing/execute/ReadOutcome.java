@@ -13,8 +13,8 @@ public sealed interface ReadOutcome {
     record Done(StoredItem item, PartitionId partition, Epoch epoch, ReadResponse reply)
             implements ReadOutcome {
         /// A token with which later reads see at least this state.
-        public SessionToken session() {
-            return SessionToken.of(partition, epoch, reply.getAppliedIndex());
+        public SessionToken after(SessionToken earlier) {
+            return earlier.and(partition, epoch, reply.getAppliedIndex());
         }
 
         public long stalenessMillis() {

@@ -34,10 +34,10 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
             return read.key();
         }
 
-        /// The response can be an item of any size.
+        /// Without a limit, the response can be an item of any size.
         @Override
         public long wireBytes() {
-            return Limits.ITEM_BYTES_MAX;
+            return memory.bytesMax() == 0 ? Limits.ITEM_BYTES_MAX : memory.bytesMax();
         }
     }
 
@@ -60,12 +60,10 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
             Predicate<StoredItem> isWanted,
             Deadline deadline) {
         List<Read> pending = new ArrayList<>(reads.size());
-        for (KeyRead read : reads) {
+        for (int i = 0; i < reads.size(); i++) {
+            KeyRead read = reads.get(i);
             pending.add(
-                    new Read(
-                            pending.size(),
-                            read,
-                            new PartAllowance(read.options().allowance(), itemBytesMax)));
+                    new Read(i, read, new PartAllowance(read.options().allowance(), itemBytesMax)));
         }
         return new ReadRun(execution, pending, isWanted, deadline);
     }
@@ -84,14 +82,18 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
     }
 
     CompletableFuture<List<ReadOutcome>> run() {
-        for (Read read : reads) {
-            read.memory()
-                    .take()
-                    .ifPresent(failure -> outcomes[read.index()] = new ReadOutcome.Failed(failure));
+        boolean isAnyFailed = false;
+        for (int i = 0; i < reads.size(); i++) {
+            Optional<RequestFailure> noMemory = reads.get(i).memory().take();
+            if (noMemory.isPresent()) {
+                outcomes[i] = new ReadOutcome.Failed(noMemory.get());
+                isAnyFailed = true;
+            }
         }
-        List<Read> pending = new ArrayList<>(reads);
-        pending.removeIf(read -> outcomes[read.index()] != null);
-        start(pending);
+        start(
+                isAnyFailed
+                        ? reads.stream().filter(read -> outcomes[read.index()] == null).toList()
+                        : reads);
         return result;
     }
 
@@ -100,11 +102,14 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
             Partition partition, List<Read> reads, Deadline deadline, int failures) {
         KeyRead first = reads.getFirst().read();
         KeysRead.Builder keys = KeysRead.newBuilder();
-        for (Read read : reads) {
+        for (int i = 0; i < reads.size(); i++) {
+            Read read = reads.get(i);
             keys.addKeys(wire(read.key()))
                     .setItemBytesMax(Math.max(keys.getItemBytesMax(), read.memory().bytesMax()));
         }
-        first.projection().ifPresent(keys::setProjection);
+        if (first.projection().isPresent()) {
+            keys.setProjection(first.projection().get());
+        }
         ReadRequest request =
                 of(execution, partition, first.options())
                         .setKeys(keys)
@@ -207,8 +212,10 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
             Execution execution, Partition partition, ReadOptions options) {
         boolean strong =
                 options.consistency() == Consistency.STRONG
-                        || options.session()
-                                .requiresLeader(partition, execution.cache().map()::published);
+                        || (!options.session().isEmpty()
+                                && options.session()
+                                        .requiresLeader(
+                                                partition, execution.cache().map()::published));
         return ReadRequest.newBuilder()
                 .setPartition(execution.calls().ref(partition))
                 .setWithExpired(options.withExpired())

@@ -79,11 +79,12 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         List<Write> pending = new ArrayList<>(writes.size());
         for (int i = 0; i < writes.size(); i++) {
             Write write = new Write(i, writes.get(i), allowance);
-            write.memory
-                    .take()
-                    .ifPresentOrElse(
-                            failure -> outcomes[write.index] = new KeyWriteOutcome.Failed(failure),
-                            () -> pending.add(write));
+            Optional<RequestFailure> noMemory = write.memory.take();
+            if (noMemory.isPresent()) {
+                outcomes[i] = new KeyWriteOutcome.Failed(noMemory.get());
+            } else {
+                pending.add(write);
+            }
         }
         start(pending);
         return result;
@@ -98,9 +99,10 @@ final class WriteRun extends KeyedRun<WriteRun.Write, WriteResponse> {
         // waiting for a lock. A retry is sent alone, so it may wait.
         request.setWaits(failures > 0);
         boolean safe = true;
-        for (Write write : writes) {
-            request.addOperations(write.write.operation())
-                    .addReturnedBytesMax(write.memory.bytesMax());
+        for (int i = 0; i < writes.size(); i++) {
+            Write write = writes.get(i);
+            request.addOperations(write.write.operation());
+            ResponseSizes.limitLast(request, write.memory.bytesMax());
             safe &= write.repeat() == Idempotency.SAFE;
             write.wasOmitted = false;
         }

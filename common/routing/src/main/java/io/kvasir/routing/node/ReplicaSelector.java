@@ -3,7 +3,6 @@ package io.kvasir.routing.node;
 import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
-import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.routing.map.ClusterMap;
 import io.kvasir.routing.map.MapCache;
 import java.util.ArrayList;
@@ -50,7 +49,8 @@ public final class ReplicaSelector {
                             .orElse(partition)
                             .leader();
         }
-        Optional<NodeConnection> connection = presumed.flatMap(node -> nodes.connection(map, node));
+        Optional<NodeConnection> connection =
+                presumed.isEmpty() ? Optional.empty() : nodes.connection(map, presumed.get());
         if (connection.isPresent() && !connection.get().isAvoided()) {
             return connection;
         }
@@ -67,11 +67,12 @@ public final class ReplicaSelector {
     public Optional<NodeConnection> any(Partition partition) {
         ClusterMap map = cache.map();
         List<NodeConnection> held = connections(map, partition);
-        if (held.isEmpty()) {
-            return Optional.empty();
+        if (held.size() <= 1) {
+            return held.isEmpty() ? Optional.empty() : Optional.of(held.getFirst());
         }
         List<NodeLoad> loads = new ArrayList<>(held.size());
-        for (NodeConnection connection : held) {
+        for (int i = 0; i < held.size(); i++) {
+            NodeConnection connection = held.get(i);
             boolean near = zone.isEmpty() || zone.equals(connection.node().zone());
             NodeId node = connection.node().id();
             loads.add(connection.load(near, lags.test(partition.id(), node), map.isAvoided(node)));
@@ -81,8 +82,12 @@ public final class ReplicaSelector {
 
     private List<NodeConnection> connections(ClusterMap map, Partition partition) {
         List<NodeConnection> held = new ArrayList<>(partition.replicas().size());
-        for (ReplicaId replica : partition.replicas()) {
-            nodes.connection(map, replica.node()).ifPresent(held::add);
+        for (int i = 0; i < partition.replicas().size(); i++) {
+            Optional<NodeConnection> connection =
+                    nodes.connection(map, partition.replicas().get(i).node());
+            if (connection.isPresent()) {
+                held.add(connection.get());
+            }
         }
         return held;
     }

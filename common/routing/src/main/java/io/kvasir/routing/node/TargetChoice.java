@@ -1,6 +1,5 @@
 package io.kvasir.routing.node;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -26,32 +25,46 @@ public final class TargetChoice {
     /// @param loads the candidates' loads, at least one
     /// @return the index of the chosen candidate
     public static int choose(List<NodeLoad> loads, RandomGenerator random) {
-        List<Integer> places = new ArrayList<>(loads.size());
-        for (int tier = 0; places.isEmpty(); tier++) {
-            for (int i = 0; i < loads.size(); i++) {
-                if (tier(loads.get(i)) == tier) {
-                    places.add(i);
-                }
-            }
+        int best = Integer.MAX_VALUE;
+        for (int i = 0; i < loads.size(); i++) {
+            best = Math.min(best, tier(loads.get(i)));
         }
-        for (int place : places) {
-            if (loads.get(place).local()
-                    && !isBusy(loads.get(place), loads)
+        for (int i = 0; i < loads.size(); i++) {
+            NodeLoad load = loads.get(i);
+            if (load.local()
+                    && tier(load) == best
+                    && !isBusy(load, loads)
                     && random.nextInt(PROBE_PERIOD) > 0) {
-                return place;
+                return i;
             }
         }
-        int one = places.get(random.nextInt(places.size()));
-        int other = places.get(random.nextInt(places.size()));
+        int one = anyInTier(loads, best, random);
+        int other = anyInTier(loads, best, random);
         return loads.get(other).cost() < loads.get(one).cost() ? other : one;
     }
 
+    private static int anyInTier(List<NodeLoad> loads, int tier, RandomGenerator random) {
+        int count = 0;
+        for (int i = 0; i < loads.size(); i++) {
+            count += tier(loads.get(i)) == tier ? 1 : 0;
+        }
+        int at = 0;
+        for (int skipped = random.nextInt(count);
+                tier(loads.get(at)) != tier || skipped > 0;
+                at++) {
+            skipped -= tier(loads.get(at)) == tier ? 1 : 0;
+        }
+        return at;
+    }
+
     private static boolean isBusy(NodeLoad local, List<NodeLoad> loads) {
-        return local.cost() > BUSY_NANOS
-                && loads.stream()
-                        .anyMatch(other ->
-                                tier(other) == tier(local)
-                                        && local.cost() > BUSY_FACTOR * other.cost());
+        for (int i = 0; local.cost() > BUSY_NANOS && i < loads.size(); i++) {
+            NodeLoad other = loads.get(i);
+            if (tier(other) == tier(local) && local.cost() > BUSY_FACTOR * other.cost()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int tier(NodeLoad load) {

@@ -61,7 +61,7 @@ public final class Preparation {
         this.withExpired = withExpired;
     }
 
-    ReadOptions options(ReadOptions requested) {
+    public ReadOptions options(ReadOptions requested) {
         return requested.withExpired(withExpired || requested.withExpired());
     }
 
@@ -81,6 +81,9 @@ public final class Preparation {
     /// Prepares a projection that is its request's only expression.
     public Optional<Projection> projection(
             Table table, String text, io.kvasir.routing.request.Substitutions placeholders) {
+        if (isAbsent(text, placeholders)) {
+            return Optional.empty();
+        }
         Substitutions substitutions = substitutions(placeholders);
         Optional<Projection> projection = projection(table, text, placeholders, substitutions);
         substitutions.requireAllUsed();
@@ -242,7 +245,17 @@ public final class Preparation {
         return expressions;
     }
 
+    private static boolean isAbsent(
+            String expression, io.kvasir.routing.request.Substitutions placeholders) {
+        return expression.isEmpty()
+                && placeholders.names().isEmpty()
+                && placeholders.values().isEmpty();
+    }
+
     private void requireCondition(Table table, WriteOptions options) {
+        if (isAbsent(options.condition(), options.substitutions())) {
+            return;
+        }
         Substitutions substitutions = substitutions(options.substitutions());
         bindCondition(table, options, substitutions);
         substitutions.requireAllUsed();

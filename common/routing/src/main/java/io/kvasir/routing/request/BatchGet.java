@@ -21,6 +21,14 @@ public record BatchGet(List<KeysOfTable> parts, long encodedBytesMax)
         this(parts, 2L * Limits.BATCH_BYTES_MAX);
     }
 
+    public int keyCount() {
+        int keys = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            keys += parts.get(i).keys().size();
+        }
+        return keys;
+    }
+
     @Override
     public List<TableName> tables() {
         return parts.stream().map(KeysOfTable::table).distinct().toList();

@@ -44,8 +44,8 @@ public final class Pipeline {
     /// A larger request or response delays those behind it, and gains nothing from sharing a call.
     static final int LARGE_BYTES = 256 << 10;
 
-    /// The size of a read's response is not known beforehand. After a large one, reads are unary
-    /// calls for this long.
+    /// The size of a read's response is not always known beforehand. After a large one, reads are
+    /// unary calls for this long.
     static final long AFTER_LARGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// The minimum time between attempts to open a call.
@@ -82,7 +82,7 @@ public final class Pipeline {
         if (result == null) {
             result = UnaryCall.send(channel, method.unary(), request, deadline);
         }
-        return request instanceof ReadRequest read && read.hasKeys()
+        return request instanceof ReadRequest read && isProbablySmall(read)
                 ? result.thenApply(this::noteSize)
                 : result;
     }
@@ -90,7 +90,14 @@ public final class Pipeline {
     private boolean isSmall(MessageLite request) {
         return request.getSerializedSize() < LARGE_BYTES
                 && (!(request instanceof ReadRequest read)
-                        || (read.hasKeys() && nanoTime.getAsLong() - sharesReadsFromNanos >= 0));
+                        || (isProbablySmall(read)
+                                && nanoTime.getAsLong() - sharesReadsFromNanos >= 0));
+    }
+
+    /// A page counts only with a limit, which a node of 0.6.0 ignores.
+    private static boolean isProbablySmall(ReadRequest read) {
+        int pageBytesMax = read.getRange().getResponseBytesMax();
+        return read.hasKeys() || (pageBytesMax > 0 && pageBytesMax < LARGE_BYTES);
     }
 
     private <R extends MessageLite> CallResult<R> noteSize(CallResult<R> result) {

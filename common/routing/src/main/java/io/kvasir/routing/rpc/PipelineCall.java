@@ -75,6 +75,7 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
     private final Timer timer;
     private final ArrayDeque<Request<?, ?>> unsent = new ArrayDeque<>();
     private final Map<Long, Request<?, ?>> sent = new HashMap<>();
+    private final Runnable flush = this::flush;
     private long lastId;
 
     /// The node has responded, so it implements the method.
@@ -83,7 +84,8 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
     private boolean closing;
     private boolean halfClosed;
 
-    /// The time of the next check for expired requests; null if none is scheduled.
+    /// The deadline after which requests are next checked for expiry; null if no check is
+    /// scheduled.
     private @Nullable Deadline nextSweep;
 
     private PipelineCall(Channel channel, Executor flusher, Timer timer) {
@@ -124,7 +126,7 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
             sweepAfter(deadline);
         }
         if (isFirst) {
-            flusher.execute(this::flush);
+            flusher.execute(flush);
         }
         return request.result();
     }
@@ -165,21 +167,28 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
         // Requests another message from gRPC for each one received. The initial demand is large,
         // but a busy call would use it up within days.
         call.request(1);
-        List<Runnable> completions = new ArrayList<>(message.getResponsesCount());
         synchronized (this) {
             accepted = true;
-            for (PipelineResponse response : message.getResponsesList()) {
-                // The request is no longer there if its deadline has passed.
-                Request<?, ?> request = sent.remove(response.getId());
-                if (request != null) {
-                    completions.add(() -> request.complete(response));
-                }
-            }
         }
         if (message.getClosing()) {
             close();
         }
-        BatchScope.run(() -> completions.forEach(Runnable::run));
+        BatchScope.run(() -> {
+            for (int i = 0; i < message.getResponsesCount(); i++) {
+                complete(message.getResponses(i));
+            }
+        });
+    }
+
+    private void complete(PipelineResponse response) {
+        Request<?, ?> request;
+        synchronized (this) {
+            request = sent.remove(response.getId());
+        }
+        // The request is no longer there if its deadline has passed.
+        if (request != null) {
+            request.complete(response);
+        }
     }
 
     @Override
@@ -210,11 +219,12 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
 
     /// One timer serves all requests, and rarely fires while the node responds in time.
     private void sweepAfter(Deadline deadline) {
-        Deadline due = deadline.offset(SWEEP_NANOS, TimeUnit.NANOSECONDS);
-        if (nextSweep == null || due.isBefore(nextSweep)) {
+        if (nextSweep == null || deadline.isBefore(nextSweep)) {
             try {
-                timer.after(due.timeRemaining(TimeUnit.NANOSECONDS), () -> sweep(due));
-                nextSweep = due;
+                timer.after(
+                        deadline.timeRemaining(TimeUnit.NANOSECONDS) + SWEEP_NANOS,
+                        () -> sweep(deadline));
+                nextSweep = deadline;
             } catch (RejectedExecutionException stopping) {
                 closing = true;
                 halfClosed = true;

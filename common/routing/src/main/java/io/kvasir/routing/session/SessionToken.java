@@ -8,12 +8,9 @@ import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.proto.internal.v1.SessionPosition;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Function;
 
 /// The applied index and the epochs at which a session has accessed each partition. A read with the
@@ -25,26 +22,27 @@ public final class SessionToken {
     /// Concatenated tokens may list a partition twice, so this limit is generous.
     public static final int BYTES_MAX = 64 * 1024;
 
-    public static final SessionToken NONE = new SessionToken(new LinkedHashMap<>(), false);
+    public static final SessionToken NONE = new SessionToken(List.of(), false);
 
-    private final SequencedMap<PartitionId, Position> positions;
+    /// One for each partition, oldest first.
+    private final List<Position> positions;
+
     private final boolean overflow;
 
     /// @param epochMin the lowest epoch at which the partition was accessed; 0: unknown, because a
     ///   server or client of an earlier release dropped it
     /// @param epochMax the highest; meaningless where `epochMin` is 0
-    private record Position(long appliedIndex, long epochMin, long epochMax) {
-        static final Position NONE = at(0, 0);
-
-        static Position at(long appliedIndex, long epoch) {
-            return new Position(appliedIndex, epoch, epoch);
+    private record Position(
+            PartitionId partition, long appliedIndex, long epochMin, long epochMax) {
+        static Position at(PartitionId partition, long appliedIndex, long epoch) {
+            return new Position(partition, appliedIndex, epoch, epoch);
         }
 
         Position and(Position other) {
             long index = Math.max(appliedIndex, other.appliedIndex);
             long lowest = Math.min(epochMin, other.epochMin);
             return new Position(
-                    index, lowest, lowest == 0 ? 0 : Math.max(epochMax, other.epochMax));
+                    partition, index, lowest, lowest == 0 ? 0 : Math.max(epochMax, other.epochMax));
         }
 
         boolean isOnlyAt(Epoch epoch) {
@@ -56,15 +54,14 @@ public final class SessionToken {
         }
     }
 
-    private SessionToken(SequencedMap<PartitionId, Position> positions, boolean overflow) {
-        this.positions = Collections.unmodifiableSequencedMap(positions);
+    private SessionToken(List<Position> positions, boolean overflow) {
+        this.positions = positions;
         this.overflow = overflow;
     }
 
     public static SessionToken of(PartitionId partition, Epoch epoch, long appliedIndex) {
-        LinkedHashMap<PartitionId, Position> positions = new LinkedHashMap<>();
-        positions.put(partition, Position.at(appliedIndex, epoch.value()));
-        return new SessionToken(positions, false);
+        return new SessionToken(
+                List.of(Position.at(partition, appliedIndex, epoch.value())), false);
     }
 
     /// @throws InvalidArgumentException if the bytes are not a token
@@ -78,14 +75,19 @@ public final class SessionToken {
         }
         try {
             var wire = io.kvasir.proto.internal.v1.SessionToken.parseFrom(bytes);
-            LinkedHashMap<PartitionId, Position> positions = new LinkedHashMap<>();
+            List<Position> positions = new ArrayList<>();
+            boolean overflow = wire.getOverflow();
             for (SessionPosition position : wire.getPositionsList()) {
-                put(
-                        positions,
-                        new PartitionId(position.getPartition()),
-                        Position.at(position.getAppliedIndex(), position.getEpoch()));
+                PartitionId partition = new PartitionId(position.getPartition());
+                overflow |=
+                        put(
+                                positions,
+                                Position.at(
+                                        partition,
+                                        position.getAppliedIndex(),
+                                        position.getEpoch()));
             }
-            return bounded(positions, wire.getOverflow());
+            return new SessionToken(positions, overflow);
         } catch (InvalidProtocolBufferException e) {
             throw new InvalidArgumentException(
                     "session_token is invalid; pass one from an earlier response: "
@@ -95,17 +97,17 @@ public final class SessionToken {
 
     public ByteString toBytes() {
         var wire = io.kvasir.proto.internal.v1.SessionToken.newBuilder().setOverflow(overflow);
-        positions.forEach((partition, position) -> {
+        for (Position position : positions) {
             SessionPosition.Builder entry =
                     SessionPosition.newBuilder()
-                            .setPartition(partition.value())
+                            .setPartition(position.partition().value())
                             .setAppliedIndex(position.appliedIndex());
             wire.addPositions(entry.setEpoch(position.epochMin()).build());
             // A range of epochs is two entries, which the reader merges.
             if (position.epochMax() != position.epochMin()) {
                 wire.addPositions(entry.setEpoch(position.epochMax()).build());
             }
-        });
+        }
         return wire.build().toByteString();
     }
 
@@ -117,14 +119,29 @@ public final class SessionToken {
         if (isEmpty()) {
             return later;
         }
-        LinkedHashMap<PartitionId, Position> merged = new LinkedHashMap<>(positions);
-        later.positions.forEach((partition, position) -> put(merged, partition, position));
-        return bounded(merged, overflow || later.overflow);
+        List<Position> merged = new ArrayList<>(positions);
+        boolean dropped = overflow || later.overflow;
+        for (Position position : later.positions) {
+            dropped |= put(merged, position);
+        }
+        return new SessionToken(merged, dropped);
+    }
+
+    /// This token after a further access. The keys of one response all have the same position.
+    public SessionToken and(PartitionId partition, Epoch epoch, long appliedIndex) {
+        Position last = positions.isEmpty() ? null : positions.getLast();
+        return last != null
+                        && last.partition().equals(partition)
+                        && last.appliedIndex() == appliedIndex
+                        && last.isOnlyAt(epoch)
+                ? this
+                : merge(of(partition, epoch, appliedIndex));
     }
 
     /// The applied index that a replica of the partition must have reached; 0: any.
     public long appliedIndexMin(PartitionId partition) {
-        return positions.getOrDefault(partition, Position.NONE).appliedIndex();
+        int at = indexOf(positions, partition);
+        return at < 0 ? 0 : positions.get(at).appliedIndex();
     }
 
     /// The partitions that hold everything the session has read and written; empty if that is
@@ -133,8 +150,8 @@ public final class SessionToken {
     /// @param present looks up the current partition by id
     public Optional<List<Partition>> touched(Function<PartitionId, Optional<Partition>> present) {
         List<Partition> touched = new ArrayList<>(positions.size());
-        positions.forEach((partition, position) ->
-                present.apply(partition)
+        positions.forEach(position ->
+                present.apply(position.partition())
                         .filter(now -> position.isOnlyAt(now.epoch()))
                         .ifPresent(touched::add));
         return overflow || touched.size() < positions.size()
@@ -153,16 +170,16 @@ public final class SessionToken {
         if (overflow) {
             return true;
         }
-        for (var entry : positions.entrySet()) {
+        for (Position position : positions) {
             // The applied index orders the target's own history, across its epochs too.
-            if (entry.getKey().equals(target.id())) {
+            if (position.partition().equals(target.id())) {
                 continue;
             }
             // A map that has reached a position assigns its keys to that partition or a successor,
             // and every replica of a successor starts with all earlier writes.
-            Optional<Epoch> reached = published.apply(entry.getKey()).map(Partition::epoch);
+            Optional<Epoch> reached = published.apply(position.partition()).map(Partition::epoch);
             Optional<Epoch> assigned = published.apply(target.id()).map(Partition::epoch);
-            if (reached.filter(entry.getValue()::isAtOrBefore).isEmpty()
+            if (reached.filter(position::isAtOrBefore).isEmpty()
                     || assigned.filter(target.epoch()::equals).isEmpty()) {
                 return true;
             }
@@ -174,32 +191,37 @@ public final class SessionToken {
         return positions.isEmpty() && !overflow;
     }
 
-    private static void put(
-            SequencedMap<PartitionId, Position> into, PartitionId at, Position position) {
-        Position known = into.get(at);
-        into.putLast(at, known == null ? position : known.and(position));
+    /// Makes a position the newest.
+    ///
+    /// @return whether the oldest was dropped for it
+    private static boolean put(List<Position> into, Position position) {
+        int at = indexOf(into, position.partition());
+        into.add(at < 0 ? position : into.remove(at).and(position));
+        boolean overflows = into.size() > PARTITIONS_MAX;
+        if (overflows) {
+            into.removeFirst();
+        }
+        return overflows;
     }
 
-    private static SessionToken bounded(
-            SequencedMap<PartitionId, Position> positions, boolean overflow) {
-        boolean over = overflow;
-        while (positions.size() > PARTITIONS_MAX) {
-            positions.pollFirstEntry();
-            over = true;
+    private static int indexOf(List<Position> positions, PartitionId partition) {
+        int at = positions.size() - 1;
+        while (at >= 0 && !positions.get(at).partition().equals(partition)) {
+            at--;
         }
-        return new SessionToken(positions, over);
+        return at;
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof SessionToken that
                 && overflow == that.overflow
-                && Map.copyOf(positions).equals(Map.copyOf(that.positions));
+                && Set.copyOf(positions).equals(Set.copyOf(that.positions));
     }
 
     @Override
     public int hashCode() {
-        return Map.copyOf(positions).hashCode();
+        return Set.copyOf(positions).hashCode();
     }
 
     @Override

@@ -180,7 +180,7 @@ final class PipelineTest {
     }
 
     @Test
-    void largeRequestsAndRangeReadsAreUnary() {
+    void largeRequestsAndPagesThatCanBeLargeAreUnary() {
         open();
         WriteRequest.Builder write = WriteRequest.newBuilder();
         write.addOperationsBuilder().setKey(LARGE);
@@ -189,8 +189,13 @@ final class PipelineTest {
 
         var _ = pipeline.send(Pipeline.WRITE, write.build(), after(1_000));
         var _ = pipeline.send(Pipeline.READ, range.build(), after(1_000));
+        range.getRangeBuilder().setResponseBytesMax(Pipeline.LARGE_BYTES);
+        var _ = pipeline.send(Pipeline.READ, range.build(), after(1_000));
+        range.getRangeBuilder().setResponseBytesMax(Pipeline.LARGE_BYTES / 2);
+        var _ = pipeline.send(Pipeline.READ, range.build(), after(1_000));
 
-        assertThat(unary).hasSize(2);
+        assertThat(unary).hasSize(3);
+        assertThat(node().messages).hasSize(1);
     }
 
     @Test

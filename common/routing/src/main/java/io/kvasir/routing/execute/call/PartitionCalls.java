@@ -51,15 +51,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The sender of single attempts to partitions. It picks the replica and learns about leaders,
 /// ranges and lag from the responses.
 public final class PartitionCalls {
     private static final int SETTLEMENTS_MAX = 8;
+    private static final int REFS_CACHED = 1024;
 
     private final MapCache cache;
     private final StorageNodes nodes;
@@ -72,6 +75,8 @@ public final class PartitionCalls {
     private final WriteMerger writeMerger = new WriteMerger();
     private final RequestBatcher<WriteRequest, WriteResponse> writes;
     private final RequestBatcher<ReadRequest, ReadResponse> reads;
+    private final AtomicReferenceArray<@Nullable PartitionRef> refs =
+            new AtomicReferenceArray<>(REFS_CACHED);
     private volatile LockSettler lockSettler =
             (locks, deadline) -> CompletableFuture.completedFuture(Settlement.NOT_KNOWN);
 
@@ -118,11 +123,19 @@ public final class PartitionCalls {
     }
 
     public PartitionRef ref(Partition partition) {
-        return PartitionRef.newBuilder()
-                .setId(partition.id().value())
-                .setEpoch(partition.epoch().value())
-                .setCluster(cache.map().cluster())
-                .build();
+        long id = partition.id().value();
+        long epoch = partition.epoch().value();
+        long cluster = cache.map().cluster();
+        int slot = Math.floorMod(id, REFS_CACHED);
+        PartitionRef ref = refs.get(slot);
+        if (ref == null
+                || ref.getId() != id
+                || ref.getEpoch() != epoch
+                || ref.getCluster() != cluster) {
+            ref = PartitionRef.newBuilder().setId(id).setEpoch(epoch).setCluster(cluster).build();
+            refs.set(slot, ref);
+        }
+        return ref;
     }
 
     /// @param failures the request's failures so far, which rotate attempts through the replicas
@@ -270,15 +283,20 @@ public final class PartitionCalls {
                 strong && !isStrong(request)
                         ? request.toBuilder().setConsistency(Consistency.STRONG).build()
                         : request;
-        if (request.getConsistency() != Consistency.STRONG) {
-            return attempt(partition, sent, strong, deadline, failures);
+        var first = attempt(partition, sent, strong, deadline, failures);
+        if (!isStrong(request)) {
+            return first;
         }
-        return settled(
-                attempt(partition, sent, strong, deadline, failures),
-                () -> attempt(partition, sent, strong, deadline, failures),
-                new SettledKeys(sent),
-                deadline,
-                SETTLEMENTS_MAX);
+        return first.thenCompose(result ->
+                result instanceof Attempt.Responded<ReadResponse>(ReadResponse reply)
+                                && reply.getLocksCount() > 0
+                        ? settled(
+                                first,
+                                () -> attempt(partition, sent, strong, deadline, failures),
+                                new SettledKeys(sent),
+                                deadline,
+                                SETTLEMENTS_MAX)
+                        : first);
     }
 
     private CompletableFuture<Attempt<ReadResponse>> attempt(

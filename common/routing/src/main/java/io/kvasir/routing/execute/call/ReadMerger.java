@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.PartialThrottle;
+import io.kvasir.proto.internal.v1.Projection;
 import io.kvasir.proto.internal.v1.ReadRequest;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageError;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A merger of reads for one partition. Equal keys, and equal range reads, are sent once, with the
 /// number of their callers. Only reads with equal options are merged: one that waits for a replica
@@ -39,7 +41,8 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
 
     private record Kind(
             int consistency,
-            KeysRead projection,
+            @Nullable Projection projection,
+            int itemBytesMax,
             long appliedIndexMin,
             long stalenessMaxMs,
             boolean withExpired,
@@ -63,19 +66,21 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
         if (request.hasRange()) {
             return request;
         }
-        KeysRead.Builder projection =
-                KeysRead.newBuilder().setItemBytesMax(request.getKeys().getItemBytesMax());
-        if (request.getKeys().hasProjection()) {
-            projection.setProjection(request.getKeys().getProjection());
-        }
+        KeysRead keys = request.getKeys();
         return new Kind(
                 request.getConsistencyValue(),
-                projection.build(),
+                keys.hasProjection() ? keys.getProjection() : null,
+                keys.getItemBytesMax(),
                 request.getAppliedIndexMin(),
                 request.getStalenessMaxMs(),
                 request.getWithExpired(),
                 request.getAdmissionValue(),
                 request.getConsistency() != Consistency.STRONG && isWritten.test(request));
+    }
+
+    @Override
+    public boolean isCommonKind(ReadRequest request) {
+        return request.hasKeys() && !request.getKeys().hasProjection();
     }
 
     @Override
@@ -86,7 +91,9 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
             if (request.hasRange()) {
                 return ++callers[0] <= RANGE_CALLERS_MAX;
             }
-            keys.addAll(request.getKeys().getKeysList());
+            for (int i = 0; i < request.getKeys().getKeysCount(); i++) {
+                keys.add(request.getKeys().getKeys(i));
+            }
             callers[0] += request.getKeys().getKeysCount();
             return keys.size() <= KEYS_MAX && callers[0] <= KEY_CALLERS_MAX;
         };
@@ -101,8 +108,8 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
         Map<ByteString, Integer> callers = new LinkedHashMap<>();
         boolean repeats = false;
         for (ReadRequest request : requests) {
-            for (ByteString key : request.getKeys().getKeysList()) {
-                repeats |= callers.merge(key, 1, Integer::sum) > 1;
+            for (int i = 0; i < request.getKeys().getKeysCount(); i++) {
+                repeats |= callers.merge(request.getKeys().getKeys(i), 1, Integer::sum) > 1;
             }
         }
         merged.getKeysBuilder().clearKeys().addAllKeys(callers.keySet());
@@ -137,15 +144,17 @@ final class ReadMerger implements Merger<ReadRequest, ReadResponse> {
                         .setLastDeleteBefore(reply.getLastDeleteBefore())
                         .setLastDeleteAfter(reply.getLastDeleteAfter());
         List<ByteString> keys = request.getKeys().getKeysList();
-        for (ByteString key : keys) {
-            int position = positions.computeIfAbsent(key, unused -> positions.size());
+        for (int i = 0; i < keys.size(); i++) {
+            Integer earlier = positions.putIfAbsent(keys.get(i), positions.size());
+            int position = earlier == null ? positions.size() - 1 : earlier;
             part.addItems(
                     admissions
                             .next(position)
                             .map(error -> StoredItem.newBuilder().setThrottled(error).build())
                             .orElse(reply.getItems(position)));
         }
-        for (Lock lock : reply.getLocksList()) {
+        for (int i = 0; i < reply.getLocksCount(); i++) {
+            Lock lock = reply.getLocks(i);
             // Like a node, report no lock on a throttled key. A key's first position is served
             // first.
             int at = keys.indexOf(lock.getKey());

@@ -97,7 +97,8 @@ public final class RecentWrites {
         if (read.hasRange()) {
             return affect(partition, read.getRange(), now);
         }
-        for (ByteString key : read.getKeys().getKeysList()) {
+        for (int i = 0; i < read.getKeys().getKeysCount(); i++) {
+            ByteString key = read.getKeys().getKeys(i);
             if (collections.get(collectionMark(key)) > now
                     && tables.get(tableMark(partition, RequestKeyspaces.ofKey(key))) > now) {
                 return true;
@@ -155,8 +156,11 @@ public final class RecentWrites {
 
     private static void forEachKey(Object request, Consumer<ByteString> key) {
         switch (request) {
-            case WriteRequest write ->
-                    write.getOperationsList().forEach(each -> key.accept(each.getKey()));
+            case WriteRequest write -> {
+                for (int i = 0; i < write.getOperationsCount(); i++) {
+                    key.accept(write.getOperations(i).getKey());
+                }
+            }
             case LoadRequest load ->
                     load.getRecordsList().forEach(each -> key.accept(each.getKey()));
             case ReindexRequest repair ->

@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -85,10 +84,18 @@ final class RequestBatcher<Q, R> {
     /// discarded gate still sends the requests that it holds.
     private static final int GATES_MAX = 16_384;
 
+    /// Idle lanes are discarded once there are this many lanes, or twice as many as were busy.
+    private static final int LANES_KEPT = 1024;
+
     /// The rules for merging requests and splitting their response.
     interface Merger<Q, R> {
         /// Requests of different kinds are never merged.
         Object kind(Q request);
+
+        /// Whether the request's kind is small and recurs, so that its idle lane is worth keeping.
+        default boolean isCommonKind(Q request) {
+            return true;
+        }
 
         /// Returns a stateful test that adds a request to a new batch, and reports whether the
         /// batch is still within its limits.
@@ -132,16 +139,63 @@ final class RequestBatcher<Q, R> {
     /// Requests that are sent as one.
     ///
     /// @param number identifies it to the lane's pacer
-    private record Batch<Q, R>(Lane<Q, R> lane, long number, List<Pending<Q, R>> members) {}
+    /// @param isFull it has left requests behind
+    private record Batch<Q, R>(long number, List<Pending<Q, R>> members, boolean isFull) {}
 
-    /// The queue of one partition, keyspace and request kind. Accessed only inside `lanes.compute`,
-    /// which serializes access.
-    private static final class Lane<Q, R> {
-        private final ArrayDeque<Pending<Q, R>> waiting = new ArrayDeque<>();
+    /// The queue of one partition, keyspace and request kind.
+    private final class Lane {
+        private final LaneKey key;
+        private final boolean isKeptIdle;
+        private final ArrayDeque<Pending<Q, R>> waiting = new ArrayDeque<>(2);
         private final BatchPacer pacer = new BatchPacer(CALLS_PER_ROUND_TRIP, FULL_CALLS_MAX);
+        private final Runnable flush = this::flush;
 
         /// A thread will flush the lane when it leaves its batch scope.
         private boolean flushing;
+
+        /// The lane has left the map, and takes no more requests.
+        private boolean isDiscarded;
+
+        Lane(LaneKey key, boolean isKeptIdle) {
+            this.key = key;
+            this.isKeptIdle = isKeptIdle;
+        }
+
+        /// @return false, without any effect, if the lane is discarded
+        boolean add(Pending<Q, R> pending) {
+            boolean isQueued;
+            boolean flushes;
+            synchronized (this) {
+                if (isDiscarded) {
+                    return false;
+                }
+                isQueued = waiting.size() < WAITING_MAX && waiting.add(pending);
+                flushes = claimFlush();
+            }
+            if (!isQueued) {
+                reject(pending);
+            }
+            if (flushes) {
+                BatchScope.defer(flush);
+            }
+            return true;
+        }
+
+        /// Stops counting the calls up to this number, and flushes the lane when this thread leaves
+        /// its batch scope.
+        void resume(long endedNumber) {
+            boolean flushes;
+            synchronized (this) {
+                pacer.end(endedNumber);
+                flushes = claimFlush();
+                if (!isKeptIdle) {
+                    discardIfIdle();
+                }
+            }
+            if (flushes) {
+                BatchScope.defer(flush);
+            }
+        }
 
         /// @return whether the caller must flush the lane
         private boolean claimFlush() {
@@ -150,8 +204,43 @@ final class RequestBatcher<Q, R> {
             return claimed;
         }
 
-        private boolean isIdle() {
-            return waiting.isEmpty() && pacer.isIdle();
+        synchronized void discardIfIdle() {
+            if (waiting.isEmpty() && pacer.isIdle()) {
+                isDiscarded = true;
+                lanes.remove(key, this);
+            }
+        }
+
+        /// Begins the calls that the pacer allows.
+        private void flush() {
+            List<Pending<Q, R>> late = new ArrayList<>(0);
+            for (Batch<Q, R> batch = take(late);
+                    batch != null;
+                    batch = batch.isFull() ? take(late) : null) {
+                begin(this, batch);
+            }
+            late.forEach(RequestBatcher::failExpired);
+        }
+
+        /// @return null if no call can begin now. A timer is then set for the waiting requests.
+        private synchronized @Nullable Batch<Q, R> take(List<Pending<Q, R>> late) {
+            flushing = false;
+            long now = nanoTime.getAsLong();
+            long wait =
+                    waiting.isEmpty() ? 0 : pacer.waitNanos(now);
+            if (wait > 0) {
+                if (pacer.needsTimer(now, wait)) {
+                    after(wait, () -> resume(0));
+                }
+                return null;
+            }
+            List<Pending<Q, R>> members = nextBatch(waiting, late);
+            if (members.isEmpty()) {
+                discardIfIdle();
+                return null;
+            }
+            boolean isFull = !waiting.isEmpty();
+            return new Batch<>(pacer.begin(now, members.size(), isFull), members, isFull);
         }
     }
 
@@ -160,8 +249,10 @@ final class RequestBatcher<Q, R> {
     private final Timer timer;
     private final LongSupplier nanoTime;
 
-    /// The lanes that have requests in flight or waiting.
-    private final ConcurrentHashMap<LaneKey, Lane<Q, R>> lanes = new ConcurrentHashMap<>();
+    /// The lanes that have requests in flight or waiting, and idle ones of common kinds.
+    private final ConcurrentHashMap<LaneKey, Lane> lanes = new ConcurrentHashMap<>();
+
+    private volatile int lanesMax = LANES_KEPT;
 
     private final ConcurrentHashMap<Integer, WaveGate> gates = new ConcurrentHashMap<>();
 
@@ -213,21 +304,14 @@ final class RequestBatcher<Q, R> {
     }
 
     private void enqueue(LaneKey key, Pending<Q, R> pending) {
-        boolean[] queued = new boolean[1];
-        boolean[] flushes = new boolean[1];
-        lanes.compute(
-                key,
-                (unused, present) -> {
-                    Lane<Q, R> lane = present == null ? new Lane<>() : present;
-                    queued[0] = lane.waiting.size() < WAITING_MAX && lane.waiting.add(pending);
-                    flushes[0] = lane.claimFlush();
-                    return lane;
-                });
-        if (!queued[0]) {
-            reject(pending);
-        }
-        if (flushes[0]) {
-            BatchScope.defer(() -> flush(key));
+        Lane lane = lanes.get(key);
+        while (lane == null || !lane.add(pending)) {
+            if (lanes.size() > lanesMax) {
+                lanes.values().forEach(Lane::discardIfIdle);
+                lanesMax = Math.max(LANES_KEPT, 2 * lanes.size());
+            }
+            boolean isKeptIdle = key.deadlineNanos() == 0 && merger.isCommonKind(pending.request());
+            lane = lanes.computeIfAbsent(key, unused -> new Lane(key, isKeptIdle));
         }
     }
 
@@ -262,40 +346,6 @@ final class RequestBatcher<Q, R> {
                                 false));
     }
 
-    /// Changes a lane, if it still exists, and flushes it when this thread leaves its batch scope.
-    private void flushAfter(LaneKey key, Consumer<Lane<Q, R>> change) {
-        boolean[] flushes = new boolean[1];
-        lanes.computeIfPresent(
-                key,
-                (unused, lane) -> {
-                    change.accept(lane);
-                    flushes[0] = lane.claimFlush();
-                    return lane.isIdle() ? null : lane;
-                });
-        if (flushes[0]) {
-            BatchScope.defer(() -> flush(key));
-        }
-    }
-
-    /// Begins the calls that the pacer allows, and sets a timer for the remaining requests.
-    private void flush(LaneKey key) {
-        List<Batch<Q, R>> batches = new ArrayList<>(1);
-        List<Pending<Q, R>> late = new ArrayList<>(0);
-        long[] timerNanos = new long[1];
-        lanes.computeIfPresent(
-                key,
-                (unused, lane) -> {
-                    lane.flushing = false;
-                    timerNanos[0] = take(lane, batches, late);
-                    return lane.isIdle() ? null : lane;
-                });
-        if (timerNanos[0] > 0) {
-            after(timerNanos[0], () -> flushAfter(key, lane -> {}));
-        }
-        late.forEach(RequestBatcher::failExpired);
-        batches.forEach(batch -> begin(key, batch));
-    }
-
     private void after(long nanos, Runnable task) {
         try {
             timer.after(nanos, task);
@@ -304,26 +354,12 @@ final class RequestBatcher<Q, R> {
         }
     }
 
-    /// @return the delay of the timer that the lane needs; 0 for none
-    private long take(Lane<Q, R> lane, List<Batch<Q, R>> batches, List<Pending<Q, R>> late) {
-        long now = nanoTime.getAsLong();
-        while (!lane.waiting.isEmpty()) {
-            long wait = lane.pacer.waitNanos(now);
-            if (wait > 0) {
-                return lane.pacer.needsTimer(now, wait) ? wait : 0;
-            }
-            List<Pending<Q, R>> members = nextBatch(lane.waiting, late);
-            if (!members.isEmpty()) {
-                long number = lane.pacer.begin(now, members.size(), !lane.waiting.isEmpty());
-                batches.add(new Batch<>(lane, number, members));
-            }
-        }
-        return 0;
-    }
-
     /// Removes as many requests from the head of the queue as can share a call.
     private List<Pending<Q, R>> nextBatch(
             ArrayDeque<Pending<Q, R>> waiting, List<Pending<Q, R>> late) {
+        if (waiting.size() == 1 && !waiting.element().deadline().isExpired()) {
+            return List.of(waiting.remove());
+        }
         List<Pending<Q, R>> members = new ArrayList<>(waiting.size());
         Predicate<Q> limit = merger.newBatchLimit();
         while (!waiting.isEmpty()) {
@@ -338,11 +374,8 @@ final class RequestBatcher<Q, R> {
         return members;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a key's lane may have been replaced
-    private void begin(LaneKey key, Batch<Q, R> batch) {
+    private void begin(Lane lane, Batch<Q, R> batch) {
         List<Pending<Q, R>> members = batch.members();
-        List<Q> requests = new ArrayList<>(members.size());
-        members.forEach(member -> requests.add(member.request()));
         CompletableFuture<Attempt<R>> result;
         // Detach from the triggering caller's gRPC context: when that ends, gRPC would cancel the
         // other callers' requests too.
@@ -353,7 +386,7 @@ final class RequestBatcher<Q, R> {
                     members.size() == 1
                             ? sender.send(first.partition(), first.request(), first.deadline())
                                     .result()
-                            : sendMerged(members, requests);
+                            : sendMerged(members);
         } catch (RuntimeException bug) {
             result = CompletableFuture.failedFuture(bug);
         } finally {
@@ -364,21 +397,22 @@ final class RequestBatcher<Q, R> {
         var unused =
                 result.whenComplete((ended, bug) ->
                         BatchScope.run(() -> {
-                            flushAfter(
-                                    key,
-                                    lane ->
-                                            lane.pacer.end(
-                                                    lane == batch.lane() ? batch.number() : 0));
+                            lane.resume(batch.number());
                             if (bug != null) {
                                 members.forEach(each -> each.reply().completeExceptionally(bug));
                             } else {
-                                respond(members, requests, ended);
+                                respond(members, ended);
                             }
                         }));
     }
 
-    private CompletableFuture<Attempt<R>> sendMerged(
-            List<Pending<Q, R>> members, List<Q> requests) {
+    private static <Q, R> List<Q> requests(List<Pending<Q, R>> members) {
+        List<Q> requests = new ArrayList<>(members.size());
+        members.forEach(member -> requests.add(member.request()));
+        return requests;
+    }
+
+    private CompletableFuture<Attempt<R>> sendMerged(List<Pending<Q, R>> members) {
         Deadline latest = members.getFirst().deadline();
         for (Pending<Q, R> member : members) {
             latest = latest.isBefore(member.deadline()) ? member.deadline() : latest;
@@ -397,7 +431,7 @@ final class RequestBatcher<Q, R> {
         Call<R> call =
                 sender.send(
                         members.getFirst().partition(),
-                        merger.merged(requests, earlierNanos),
+                        merger.merged(requests(members), earlierNanos),
                         latest);
         if (!early.isEmpty()) {
             // Until a timer fires, it must not keep the requests of an ended call in memory.
@@ -431,14 +465,16 @@ final class RequestBatcher<Q, R> {
                         after(Math.clamp(nanos, 0, TIMER_NANOS_MAX), () -> timeOut(reference)));
     }
 
-    private void respond(List<Pending<Q, R>> members, List<Q> requests, Attempt<R> ended) {
+    private void respond(List<Pending<Q, R>> members, Attempt<R> ended) {
         if (members.size() == 1 || !(ended instanceof Attempt.Responded<R> responded)) {
-            members.forEach(member -> member.reply().complete(ended));
+            for (int i = 0; i < members.size(); i++) {
+                members.get(i).reply().complete(ended);
+            }
             return;
         }
         List<R> parts;
         try {
-            parts = merger.splitReply(requests, responded.reply());
+            parts = merger.splitReply(requests(members), responded.reply());
         } catch (RuntimeException bug) {
             members.forEach(member -> member.reply().completeExceptionally(bug));
             return;

@@ -62,8 +62,8 @@ final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
 
     long weight(WriteRequest request) {
         long bytes = request.getSerializedSize();
-        for (WriteOperation operation : request.getOperationsList()) {
-            bytes += ResponseSizes.returnsItem(operation) ? RETURNING_BYTES : 0;
+        for (int i = 0; i < request.getOperationsCount(); i++) {
+            bytes += ResponseSizes.returnsItem(request.getOperations(i)) ? RETURNING_BYTES : 0;
         }
         return Math.max(bytes, request.getOperationsCount() * OPERATION_BYTES_MIN);
     }
@@ -73,17 +73,15 @@ final class WriteMerger implements Merger<WriteRequest, WriteResponse> {
         WriteRequest.Builder merged =
                 WriteRequest.newBuilder().setPartition(requests.getFirst().getPartition());
         for (int i = 0; i < requests.size(); i++) {
+            WriteRequest request = requests.get(i);
             long micros = nodesKeepDeadlines ? earlierNanos[i] / 1000 : 0;
-            for (WriteOperation operation : requests.get(i).getOperationsList()) {
+            for (int at = 0; at < request.getOperationsCount(); at++) {
+                WriteOperation operation = request.getOperations(at);
                 merged.addOperations(
                         micros <= 0
                                 ? operation
                                 : operation.toBuilder().setDeadlineEarlierMicros(micros).build());
-            }
-        }
-        for (WriteRequest request : requests) {
-            for (int i = 0; i < request.getOperationsCount(); i++) {
-                merged.addReturnedBytesMax(ResponseSizes.returnedBytesMax(request, i));
+                ResponseSizes.limitLast(merged, ResponseSizes.returnedBytesMax(request, at));
             }
         }
         return merged.build();

@@ -8,7 +8,6 @@ import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.routing.session.SessionToken;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// An accumulator for one page, filled from one or more partitions.
@@ -16,7 +15,7 @@ final class PageBuilder {
     private final int limit;
     private final long bytesMax;
     private final boolean fetchesItems;
-    private final List<ByteString> items = new ArrayList<>();
+    private final ArrayList<ByteString> items = new ArrayList<>();
     private int count;
     private int scannedCount;
     private long scannedBytes;
@@ -32,6 +31,7 @@ final class PageBuilder {
 
     /// Adds a partition's whole response.
     void take(Partition partition, ReadResponse reply) {
+        items.ensureCapacity(items.size() + reply.getItemsCount());
         for (StoredItem item : reply.getItemsList()) {
             items.add(item.getItem());
         }
@@ -45,10 +45,7 @@ final class PageBuilder {
     /// Records only the staleness and position of a response whose items are added one by one.
     void recordFreshness(Partition partition, ReadResponse reply) {
         stalenessMillis = Math.max(stalenessMillis, reply.getStalenessMs());
-        session =
-                session.merge(
-                        SessionToken.of(
-                                partition.id(), partition.epoch(), reply.getAppliedIndex()));
+        session = session.and(partition.id(), partition.epoch(), reply.getAppliedIndex());
     }
 
     /// Adds one evaluated item.
