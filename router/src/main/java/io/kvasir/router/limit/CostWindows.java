@@ -29,7 +29,7 @@ final class CostWindows {
     /// The limit on the total cost of waiting writes.
     static final long WAITING_BYTES_MAX = 6 << 20;
 
-    /// Only one small request in this time is measured, so that the others take no lock.
+    /// Only one small request in this time is measured, so that the others cost nothing.
     private static final long SAMPLE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final LongSupplier nanos;
@@ -90,6 +90,8 @@ final class CostWindows {
         boolean isSampled = begun - sampledNanos >= SAMPLE_NANOS && shape.type() != Scan.class;
         if (isSampled) {
             sampledNanos = begun;
+        } else if (!costs.isWatched(shape)) {
+            return start.get();
         }
         return start.get()
                 .thenApply(reply -> {
@@ -105,8 +107,7 @@ final class CostWindows {
     private <T> CompletableFuture<T> runLarge(
             Shape shape, long cost, Supplier<CompletableFuture<T>> start) {
         long begun = nanos.getAsLong();
-        return Waiter.ADMITTED
-                .thenCompose(_ -> start.get())
+        return Waiter.started(start)
                 .whenComplete((reply, failure) -> {
                     long latency = nanos.getAsLong() - begun;
                     long actual = failure == null ? costs.record(shape, cost, reply) : cost;

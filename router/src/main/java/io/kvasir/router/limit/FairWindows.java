@@ -142,15 +142,19 @@ public final class FairWindows {
             Caller caller,
             Supplier<CompletableFuture<T>> start) {
         schedule();
-        return lane.enter(caller)
-                .thenCompose(_ -> {
-                    long begun = nanos.getAsLong();
-                    return Waiter.ADMITTED
-                            .thenCompose(_ -> start.get())
-                            .whenComplete((_, failure) ->
-                                    lane.leave(request, nanos.getAsLong() - begun, failure == null)
-                                            .forEach(Trampoline::run));
-                });
+        Waiter waiter = lane.enter(caller);
+        return waiter == null
+                ? run(lane, request, start)
+                : waiter.admitted().thenCompose(_ -> run(lane, request, start));
+    }
+
+    private <T> CompletableFuture<T> run(
+            Lane lane, DataRequest<T> request, Supplier<CompletableFuture<T>> start) {
+        long begun = nanos.getAsLong();
+        return Waiter.started(start)
+                .whenComplete((_, failure) ->
+                        lane.leave(request, nanos.getAsLong() - begun, failure == null)
+                                .forEach(Trampoline::run));
     }
 
     /// Rejects the newest request of the longest queue, if that is longer than this table's.
@@ -168,8 +172,8 @@ public final class FairWindows {
 
     private Lane busiest(List<TableName> tables) {
         Lane busiest = lane(tables.getFirst());
-        for (TableName table : tables.subList(1, tables.size())) {
-            Lane lane = lane(table);
+        for (int i = 1; i < tables.size(); i++) {
+            Lane lane = lane(tables.get(i));
             busiest = lane.demand() > busiest.demand() ? lane : busiest;
         }
         return busiest;
@@ -258,16 +262,18 @@ public final class FairWindows {
             return inFlight + waiting.size();
         }
 
-        /// @return completes when the request may start, and `leave` must follow
-        synchronized CompletableFuture<Boolean> enter(Caller caller) {
+        /// `leave` must follow once the request has started.
+        ///
+        /// @return null if it may start now
+        synchronized @Nullable Waiter enter(Caller caller) {
             demandPeak = Math.max(demandPeak, demand() + 1);
             if (inFlight < window && waiting.isEmpty()) {
                 inFlightPeak = Math.max(inFlightPeak, ++inFlight);
-                return Waiter.ADMITTED;
+                return null;
             }
             Waiter waiter = Waiter.of(caller);
             waiting.add(waiter);
-            return waiter.admitted();
+            return waiter;
         }
 
         synchronized List<Runnable> leave(

@@ -70,8 +70,7 @@ final class RequestCosts {
                     switch (request) {
                         case Query query -> query.page().limit();
                         case Scan scan -> scan.page().limit();
-                        case BatchGet batch ->
-                                batch.parts().stream().mapToInt(part -> part.keys().size()).sum();
+                        case BatchGet batch -> batch.keyCount();
                         case TransactGet transaction -> transaction.items().size();
                         case TransactWrite transaction -> transaction.actions().size();
                         default -> 1;
@@ -92,6 +91,11 @@ final class RequestCosts {
                         : 0;
             }
         };
+    }
+
+    /// Whether each response must be recorded. For other shapes, a sample shows when they grow.
+    boolean isWatched(Shape shape) {
+        return shape.type == Scan.class || average(shape).bytes > 0;
     }
 
     /// Learns from a response, and returns the request's actual cost.

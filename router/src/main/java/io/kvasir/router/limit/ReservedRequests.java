@@ -3,6 +3,7 @@ package io.kvasir.router.limit;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.model.table.TableName;
 import io.kvasir.proto.Errors;
 import io.kvasir.router.limit.RequestCosts.Shape;
 import io.kvasir.router.limit.ResponseBudget.Reservation;
@@ -23,6 +24,7 @@ import io.kvasir.routing.request.WriteOptions;
 import io.kvasir.streams.ChangePage;
 import io.kvasir.streams.ReadChanges;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -106,14 +108,15 @@ final class ReservedRequests {
     <T> CompletableFuture<T> run(
             DataRequest<T> request, Caller caller, Function<Caller, CompletableFuture<T>> start) {
         int parts = parts(request);
-        if (parts == 0 || request.tables().isEmpty()) {
+        List<TableName> tables = parts == 0 ? List.of() : request.tables();
+        if (tables.isEmpty()) {
             return start.apply(caller);
         }
         long bytesMax =
                 request instanceof BatchGet batch
                         ? Math.min(batch.encodedBytesMax(), Limits.BATCH_BYTES_MAX) * 17 / 16
                         : Long.MAX_VALUE;
-        Shape shape = Shape.of(request.tables().getFirst(), request);
+        Shape shape = Shape.of(tables.getFirst(), request);
         return run(new Demand(shape, parts, bytesMax, request.isWrite()), true, caller, start);
     }
 
@@ -137,8 +140,7 @@ final class ReservedRequests {
 
     private static int parts(DataRequest<?> request) {
         return switch (request) {
-            case BatchGet batch ->
-                    batch.parts().stream().mapToInt(part -> part.keys().size()).sum();
+            case BatchGet batch -> batch.keyCount();
             // The first of its two passes is kept for the comparison.
             case TransactGet transaction -> 2 * transaction.items().size();
             case ReadRequest<?> _ -> 1;

@@ -7,6 +7,7 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.routing.Caller;
 import io.kvasir.runtime.trace.Trace;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// A request that waits for its window.
 ///
@@ -18,6 +19,15 @@ record Waiter(Caller caller, CompletableFuture<Boolean> admitted, Runnable start
         CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         Runnable start = Context.current().wrap(Trace.continued(() -> admitted.complete(true)));
         return new Waiter(caller, admitted, start);
+    }
+
+    /// Starts a request that holds a place in a window, which only its future's end releases.
+    static <T> CompletableFuture<T> started(Supplier<CompletableFuture<T>> start) {
+        try {
+            return start.get();
+        } catch (RuntimeException | Error thrown) {
+            return CompletableFuture.failedFuture(thrown);
+        }
     }
 
     boolean isAbandoned() {
