@@ -112,7 +112,8 @@ public final class Ticket {
     /// @param inIndexes a write's cost in secondary indexes; local ones use the table's capacity
     public void settle(double units, List<IndexUnits> inIndexes) {
         double own = units;
-        for (IndexUnits each : inIndexes) {
+        for (int i = 0; i < inIndexes.size(); i++) {
+            IndexUnits each = inIndexes.get(i);
             own += each.getScope() == IndexScope.LOCAL ? each.getUnits() : 0;
         }
         meter.consume(own);
@@ -122,7 +123,8 @@ public final class Ticket {
             return;
         }
         meter.take(own - advance);
-        for (KeyspaceMeter index : indexes) {
+        for (int i = 0; i < indexes.size(); i++) {
+            KeyspaceMeter index = indexes.get(i);
             double cost = 0;
             for (IndexUnits each : inIndexes) {
                 cost += each.getIndex().equals(index.index()) ? each.getUnits() : 0;

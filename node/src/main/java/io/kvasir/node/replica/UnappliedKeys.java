@@ -21,6 +21,9 @@ final class UnappliedKeys {
     /// The index of the last of these entries that writes or locks an item in the ranges; 0 if none
     /// does.
     long lastIndexWithin(List<Received> entries, List<KeyRange> ranges) {
+        if (entries.isEmpty() && known.isEmpty()) {
+            return 0;
+        }
         Map<LogPosition, List<Bytes>> keys = keysOf(entries);
         for (Received entry : entries.reversed()) {
             List<Bytes> sorted = keys.getOrDefault(entry.position(), List.of());

@@ -68,15 +68,16 @@ final class Access {
                     throw new RejectedException(ErrorCode.WRONG_PARTITION, reason);
                 });
         PartitionId partition = new PartitionId(requested.getId());
-        return replicas.get(partition) == null
+        Replica replica = replicas.get(partition);
+        return replica == null
                 ? replicas.holds(partition, readyTimeoutNanos(caller))
-                        .thenApply(_ -> hosted(requested, ranges))
-                : CompletableFuture.completedFuture(hosted(requested, ranges));
+                        .thenApply(_ -> hosted(replicas.get(partition), requested, ranges))
+                : CompletableFuture.completedFuture(hosted(replica, requested, ranges));
     }
 
-    private Replica hosted(PartitionRef requested, List<KeyRange> ranges) {
+    private Replica hosted(
+            @Nullable Replica replica, PartitionRef requested, List<KeyRange> ranges) {
         KeyRange first = ranges.isEmpty() ? KeyRange.ALL : ranges.getFirst();
-        Replica replica = replicas.get(new PartitionId(requested.getId()));
         if (replica == null) {
             throw new RejectedException(
                     StorageErrors.wrongPartition(
@@ -104,7 +105,8 @@ final class Access {
         if (state.isSealed()) {
             throw new RejectedException(StorageErrors.sealed(replicas, replica, first));
         }
-        for (KeyRange range : ranges) {
+        for (int i = 0; i < ranges.size(); i++) {
+            KeyRange range = ranges.get(i);
             if (!state.range().overlaps(range)) {
                 throw new RejectedException(
                         StorageErrors.wrongPartition(
@@ -122,7 +124,7 @@ final class Access {
     void requireUnchanged(Replica replica, PartitionRef requested, List<KeyRange> ranges) {
         PartitionState state = replica.state();
         if (state.epoch().value() != requested.getEpoch() || state.isSealed()) {
-            hosted(requested, ranges);
+            hosted(replicas.get(new PartitionId(requested.getId())), requested, ranges);
         }
     }
 
@@ -144,21 +146,17 @@ final class Access {
             PartitionRef requested, List<KeyRange> ranges, IncomingCall caller) {
         return replica(requested, ranges, caller)
                 .thenCompose(replica ->
-                        leads(replica, caller)
-                                .thenApply(leads -> {
-                                    if (!leads) {
-                                        throw new RejectedException(
-                                                StorageErrors.notLeader(replica));
-                                    }
-                                    return replica;
-                                }));
+                        replica.leadership().ready()
+                                ? CompletableFuture.completedFuture(leading(replica, true))
+                                : replica.leads(readyTimeoutNanos(caller))
+                                        .thenApply(leads -> leading(replica, leads)));
     }
 
-    private CompletableFuture<Boolean> leads(Replica replica, IncomingCall caller) {
-        return (replica.leadership().ready()
-                        ? CompletableFuture.completedFuture(true)
-                        : replica.leads(readyTimeoutNanos(caller)))
-                .thenApply(leads -> leads && replica.quarantine().isEmpty());
+    private static Replica leading(Replica replica, boolean leads) {
+        if (!leads || replica.quarantine().isPresent()) {
+            throw new RejectedException(StorageErrors.notLeader(replica));
+        }
+        return replica;
     }
 
     /// A replica that may serve a read now.
@@ -174,10 +172,7 @@ final class Access {
                         .thenCompose(replica -> afterBarrier(replica, ForwardedVotes.of(request)))
                         .thenApply(replica -> admitted(replica, 0, caller))
                 : replica(request.getPartition(), ranges, caller)
-                        .thenCompose(replica ->
-                                fresh(replica, request, ranges, caller)
-                                        .thenApply(stalenessMs ->
-                                                admitted(replica, stalenessMs, caller)));
+                        .thenCompose(replica -> fresh(replica, request, ranges, caller));
     }
 
     private static Admitted admitted(Replica replica, long stalenessMs, IncomingCall caller) {
@@ -207,8 +202,7 @@ final class Access {
                         });
     }
 
-    /// @return the maximum staleness in milliseconds, rounded up
-    private CompletableFuture<Long> fresh(
+    private CompletableFuture<Admitted> fresh(
             Replica replica, ReadRequest request, List<KeyRange> ranges, IncomingCall caller) {
         if (replica.quarantine().isPresent()) {
             throw notCaughtUp("the replica is damaged: " + replica.quarantine().get());
@@ -222,36 +216,39 @@ final class Access {
                 request.getStalenessMaxMs() > 0
                         ? _ -> TimeUnit.MILLISECONDS.toNanos(request.getStalenessMaxMs())
                         : now -> Math.max(stalenessMaxNanos, now - arrivalNanos);
-        return replica.applies(least, caller.timeLeftNanos() / 2)
-                .thenCompose(applied -> {
-                    if (!applied) {
-                        throw notCaughtUp(
-                                "the replica has applied "
-                                        + replica.state().applied().index()
-                                        + ", the session needs "
-                                        + least);
-                    }
-                    return PendingWrites.await(replica, ranges, caller);
-                })
-                .thenCompose(_ -> {
-                    long timeout = Math.min(caller.timeLeftNanos() / 2, CONFIRM_NANOS_MAX);
-                    return staleness(replica, bound, nanos.getAsLong() + timeout);
-                })
-                .thenApply(staleness -> 1 + TimeUnit.NANOSECONDS.toMillis(staleness));
+        CompletableFuture<Boolean> caughtUp =
+                least == 0
+                        ? PendingWrites.await(replica, ranges, caller)
+                        : replica.applies(least, caller.timeLeftNanos() / 2)
+                                .thenCompose(applied -> {
+                                    if (!applied) {
+                                        throw notCaughtUp(
+                                                "the replica has applied "
+                                                        + replica.state().applied().index()
+                                                        + ", the session needs "
+                                                        + least);
+                                    }
+                                    return PendingWrites.await(replica, ranges, caller);
+                                });
+        return caughtUp.thenCompose(_ -> {
+            long timeout = Math.min(caller.timeLeftNanos() / 2, CONFIRM_NANOS_MAX);
+            return withinBound(replica, bound, nanos.getAsLong() + timeout, caller);
+        });
     }
 
-    /// The maximum staleness of a read. If it exceeds the bound, runs a ReadIndex at the leader
-    /// first, and fails if that does not help in time.
+    /// Admits an eventual read. If its staleness can exceed the bound, runs a ReadIndex at the
+    /// leader first, and fails if that does not help in time.
     ///
     /// @param bound returns the allowed staleness at a given time
-    private CompletableFuture<Long> staleness(
-            Replica replica, LongUnaryOperator bound, long untilNanos) {
+    private CompletableFuture<Admitted> withinBound(
+            Replica replica, LongUnaryOperator bound, long untilNanos, IncomingCall caller) {
         long now = nanos.getAsLong();
         long staleness = replica.stalenessNanos(now);
         long allowed = bound.applyAsLong(now);
         long left = untilNanos - now;
         if (staleness <= allowed) {
-            return CompletableFuture.completedFuture(staleness);
+            return CompletableFuture.completedFuture(
+                    admitted(replica, 1 + TimeUnit.NANOSECONDS.toMillis(staleness), caller));
         }
         if (left <= 0) {
             throw tooStale(allowed);
@@ -267,7 +264,7 @@ final class Access {
                     if (!applied) {
                         throw tooStale(allowed);
                     }
-                    return staleness(replica, bound, untilNanos);
+                    return withinBound(replica, bound, untilNanos, caller);
                 });
     }
 

@@ -33,14 +33,14 @@ import io.kvasir.proto.v1.Consistency;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /// Admission control by throughput limits. It removes the throttled operations from a request, runs
 /// the rest, and charges their cost. One request can carry operations of several callers and
@@ -64,8 +64,7 @@ final class CapacityGate {
                         : ReadMode.EVENTUAL;
         List<Ticket> tickets = admit(request, keyByCaller(request), CapacityUnits.ofRead(0, mode));
         ReadRequest sent = anyThrottled(tickets) ? admitted(request, tickets) : request;
-        return refundingOnFailure(tickets, () -> run.apply(sent))
-                .thenApply(response -> settle(request, response, tickets, mode));
+        return charged(tickets, run, sent, response -> settle(request, response, tickets, mode));
     }
 
     /// Returns each key, or the start of the range, once for each of its callers.
@@ -97,9 +96,10 @@ final class CapacityGate {
         ReadAdmission admission = request.getAdmission();
         boolean continues = admission == ReadAdmission.CONTINUATION;
         boolean eachKey = admission == ReadAdmission.EACH_KEY || request.hasRange();
-        Set<KeyspaceMeter> open = new HashSet<>();
+        Set<KeyspaceMeter> open = eachKey ? Set.of() : new HashSet<>();
         List<Ticket> tickets = new ArrayList<>(keys.size());
-        for (ByteString key : keys) {
+        for (int i = 0; i < keys.size(); i++) {
+            ByteString key = keys.get(i);
             KeyspaceMeter meter = meter(key);
             Ticket ticket = meter.read(units, continues || open.contains(meter));
             if (!eachKey && !ticket.isThrottled()) {
@@ -136,41 +136,37 @@ final class CapacityGate {
 
     private static ReadResponse settle(
             ReadRequest request, ReadResponse response, List<Ticket> tickets, ReadMode mode) {
-        Iterator<StoredItem> read = response.getItemsList().iterator();
-        List<StoredItem> items = new ArrayList<>(ReadCallers.positions(request));
-        List<PartialThrottle> partial = new ArrayList<>(0);
+        // Null if no caller is throttled. The response is then complete as it is.
+        ReadResponse.Builder settled = anyThrottled(tickets) ? response.toBuilder() : null;
         int served = 0;
         int from = 0;
         for (int i = 0; i < ReadCallers.positions(request); i++) {
-            List<Ticket> callers = tickets.subList(from, from + ReadCallers.at(request, i));
-            from += callers.size();
+            int to = from + ReadCallers.at(request, i);
+            List<Ticket> callers =
+                    to - from == tickets.size() ? tickets : tickets.subList(from, to);
+            from = to;
             int admitted = countAdmitted(callers);
-            if (admitted == 0) {
-                items.add(
-                        StoredItem.newBuilder()
-                                .setThrottled(end(callers, 0).orElseThrow())
-                                .build());
+            double units = admitted == 0 ? 0 : units(request, response, served++, mode);
+            Optional<StorageError> error = end(callers, units);
+            if (settled == null || error.isEmpty()) {
                 continue;
             }
-            double units;
-            if (request.hasRange()) {
-                units = CapacityUnits.ofPage(response.getScannedBytes(), mode);
+            if (admitted == 0) {
+                settled.addItems(i, StoredItem.newBuilder().setThrottled(error.get()));
             } else {
-                items.add(read.next());
-                units = CapacityUnits.ofRead(items.getLast().getSizeBytes(), mode);
-            }
-            Optional<StorageError> error =
-                    end(callers, Metering.isOmitted(request, response, served++) ? 0 : units);
-            if (error.isPresent()) {
                 var throttle = PartialThrottle.newBuilder().setPosition(i).setAdmitted(admitted);
-                partial.add(throttle.setError(error.get()).build());
+                settled.addPartialThrottles(throttle.setError(error.get()));
             }
         }
-        if (!anyThrottled(tickets)) {
-            return response;
-        }
-        ReadResponse.Builder settled = response.toBuilder().addAllPartialThrottles(partial);
-        return (request.hasRange() ? settled : settled.clearItems().addAllItems(items)).build();
+        return settled == null ? response : settled.build();
+    }
+
+    /// The cost of the result at a position, for each of its callers.
+    private static double units(
+            ReadRequest request, ReadResponse response, int position, ReadMode mode) {
+        return Metering.isOmitted(request, response, position)
+                ? 0
+                : Metering.units(request, response, position, mode);
     }
 
     /// Ends the tickets of the callers that share one read.
@@ -179,7 +175,8 @@ final class CapacityGate {
     /// @return the error for the throttled callers; empty if there are none
     private static Optional<StorageError> end(List<Ticket> callers, double units) {
         Throttling throttling = null;
-        for (Ticket ticket : callers) {
+        for (int i = 0; i < callers.size(); i++) {
+            Ticket ticket = callers.get(i);
             if (ticket.isThrottled()) {
                 throttling = ticket.countThrottled();
             } else if (units == 0) {
@@ -194,50 +191,51 @@ final class CapacityGate {
     CompletableFuture<WriteResponse> write(
             WriteRequest request, Function<WriteRequest, CompletableFuture<WriteResponse>> run) {
         List<Ticket> tickets = new ArrayList<>(request.getOperationsCount());
-        List<WriteOperation> admitted = new ArrayList<>(request.getOperationsCount());
-        for (WriteOperation operation : request.getOperationsList()) {
+        boolean isChanged = false;
+        for (int i = 0; i < request.getOperationsCount(); i++) {
+            WriteOperation operation = request.getOperations(i);
             KeyspaceMeter meter = meter(operation.getKey());
             tickets.add(meter.write().forItem(operation.getKey()));
-            if (!tickets.getLast().isThrottled()) {
-                admitted.add(
-                        operation.getBlind() && meter.needsExactCost()
-                                ? operation.toBuilder().setBlind(false).build()
-                                : operation);
-            }
+            isChanged |=
+                    tickets.getLast().isThrottled()
+                            || (operation.getBlind() && meter.needsExactCost());
         }
-        if (admitted.isEmpty() && !tickets.isEmpty()) {
+        if (isChanged && countAdmitted(tickets) == 0) {
             return CompletableFuture.completedFuture(
                     settle(WriteResponse.getDefaultInstance(), tickets));
         }
-        WriteRequest sent =
-                admitted.equals(request.getOperationsList())
-                        ? request
-                        : withOperations(request, admitted, tickets);
-        return refundingOnFailure(tickets, () -> run.apply(sent))
-                .thenApply(response -> settle(response, tickets));
+        WriteRequest sent = isChanged ? admitted(request, tickets) : request;
+        return charged(tickets, run, sent, response -> settle(response, tickets));
     }
 
-    private static WriteRequest withOperations(
-            WriteRequest request, List<WriteOperation> admitted, List<Ticket> tickets) {
+    /// Returns the request without its throttled operations, and with exact costs where a limit
+    /// needs them.
+    private WriteRequest admitted(WriteRequest request, List<Ticket> tickets) {
         WriteRequest.Builder sent = request.toBuilder().clearOperations().clearReturnedBytesMax();
         for (int i = 0; i < tickets.size(); i++) {
+            WriteOperation operation = request.getOperations(i);
             if (!tickets.get(i).isThrottled()) {
-                sent.addReturnedBytesMax(ResponseSizes.returnedBytesMax(request, i));
+                sent.addOperations(
+                        operation.getBlind() && meter(operation.getKey()).needsExactCost()
+                                ? operation.toBuilder().setBlind(false).build()
+                                : operation);
+                ResponseSizes.limitLast(sent, ResponseSizes.returnedBytesMax(request, i));
             }
         }
-        return sent.addAllOperations(admitted).build();
+        return sent.build();
     }
 
     private static WriteResponse settle(WriteResponse response, List<Ticket> tickets) {
-        Iterator<WriteResult> written = response.getResultsList().iterator();
-        List<WriteResult> results = new ArrayList<>(tickets.size());
-        for (Ticket ticket : tickets) {
+        WriteResponse.Builder settled = null;
+        int served = 0;
+        for (int i = 0; i < tickets.size(); i++) {
+            Ticket ticket = tickets.get(i);
             if (ticket.isThrottled()) {
-                results.add(WriteResult.newBuilder().setError(error(ticket)).build());
+                settled = settled == null ? response.toBuilder() : settled;
+                settled.addResults(i, WriteResult.newBuilder().setError(error(ticket)));
                 continue;
             }
-            WriteResult result = written.next();
-            results.add(result);
+            WriteResult result = response.getResults(served++);
             if (!result.hasError() || is(result.getError(), ErrorCode.CONDITION_FAILED)) {
                 ticket.settle(
                         CapacityUnits.ofWrite(
@@ -247,9 +245,7 @@ final class CapacityGate {
                 ticket.refund(is(result.getError(), ErrorCode.THROTTLED));
             }
         }
-        return results.size() == response.getResultsCount()
-                ? response
-                : response.toBuilder().clearResults().addAllResults(results).build();
+        return settled == null ? response : settled.build();
     }
 
     /// Only the steps that evaluate actions are charged. The steps that end a transaction are never
@@ -271,8 +267,11 @@ final class CapacityGate {
             }
             tickets.add(ticket);
         }
-        return refundingOnFailure(tickets, run)
-                .thenApply(response -> {
+        return charged(
+                tickets,
+                _ -> run.get(),
+                request,
+                response -> {
                     settle(response, tickets);
                     return response;
                 });
@@ -305,23 +304,34 @@ final class CapacityGate {
         meter.countDelivered(units);
     }
 
-    private static <T> CompletableFuture<T> refundingOnFailure(
-            List<Ticket> tickets, Supplier<CompletableFuture<T>> run) {
+    /// Runs a request, and ends its tickets: with `settle`, or with a refund if it fails.
+    private static <Q, R> CompletableFuture<R> charged(
+            List<Ticket> tickets,
+            Function<Q, CompletableFuture<R>> run,
+            Q request,
+            UnaryOperator<R> settle) {
         try {
-            return run.get().whenComplete((_, failure) -> refund(tickets, failure));
+            return run.apply(request)
+                    .handle((response, failure) -> {
+                        if (failure == null) {
+                            return settle.apply(response);
+                        }
+                        refund(tickets, failure);
+                        throw failure instanceof CompletionException wrapped
+                                ? wrapped
+                                : new CompletionException(failure);
+                    });
         } catch (RuntimeException e) {
             refund(tickets, e);
             throw e;
         }
     }
 
-    private static void refund(List<Ticket> tickets, @Nullable Throwable failure) {
-        if (failure != null) {
-            boolean overloaded =
-                    Errors.cause(failure) instanceof RejectedException rejection
-                            && is(rejection.error(), ErrorCode.THROTTLED);
-            tickets.forEach(ticket -> ticket.refund(overloaded));
-        }
+    private static void refund(List<Ticket> tickets, Throwable failure) {
+        boolean overloaded =
+                Errors.cause(failure) instanceof RejectedException rejection
+                        && is(rejection.error(), ErrorCode.THROTTLED);
+        tickets.forEach(ticket -> ticket.refund(overloaded));
     }
 
     /// The start of a range can be shorter than a keyspace id, and is then padded with zeros.
@@ -339,8 +349,8 @@ final class CapacityGate {
 
     private static int countAdmitted(List<Ticket> tickets) {
         int admitted = 0;
-        for (Ticket ticket : tickets) {
-            admitted += ticket.isThrottled() ? 0 : 1;
+        for (int i = 0; i < tickets.size(); i++) {
+            admitted += tickets.get(i).isThrottled() ? 0 : 1;
         }
         return admitted;
     }

@@ -36,14 +36,19 @@ final class Metering {
             if (isOmitted(request, response, i)) {
                 continue;
             }
-            double units =
-                    request.hasRange()
-                            ? CapacityUnits.ofPage(response.getScannedBytes(), mode)
-                            : CapacityUnits.ofRead(response.getItems(i).getSizeBytes(), mode);
+            double units = units(request, response, i, mode);
             for (int caller = ReadCallers.at(request, i); caller > 0; caller--) {
                 load.read(ranges.get(i).start(), units);
             }
         }
+    }
+
+    /// The cost of the result at a position.
+    static double units(
+            ReadRequest request, ReadResponseOrBuilder response, int position, ReadMode mode) {
+        return request.hasRange()
+                ? CapacityUnits.ofPage(response.getScannedBytes(), mode)
+                : CapacityUnits.ofRead(response.getItems(position).getSizeBytes(), mode);
     }
 
     /// Whether the result at a position was too large for the caller, which will read it again.

@@ -129,6 +129,8 @@ final class Pipelines {
         private final Executor batched;
         private final ArrayDeque<PipelineRequest> arrived = new ArrayDeque<>();
         private final ArrayDeque<Reply> unsent = new ArrayDeque<>();
+
+        private final Runnable flush = this::flush;
         private int pending;
         private boolean paused;
         private boolean flushing;
@@ -145,7 +147,9 @@ final class Pipelines {
         @Override
         public void onNext(PipelineRequests message) {
             boolean isFirst = arrived.isEmpty();
-            arrived.addAll(message.getRequestsList());
+            for (int i = 0; i < message.getRequestsCount(); i++) {
+                arrived.add(message.getRequests(i));
+            }
             pending += message.getRequestsCount();
             paused = pending > PENDING_MAX;
             if (isFirst) {
@@ -191,7 +195,7 @@ final class Pipelines {
         void flushSoon() {
             if (!flushing) {
                 flushing = true;
-                later.execute(this::flush);
+                later.execute(flush);
             }
         }
 

@@ -5,7 +5,7 @@ import io.kvasir.model.key.ItemCollections;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.LocalIndexKeys;
-import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.partition.format.StoredValue;
 import io.kvasir.node.partition.index.LocalIndexPointers;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
@@ -74,8 +74,9 @@ final class PointedPage {
                 return false;
             }
             if (found instanceof Lookup.Found(Bytes value)) {
-                StoredItem item = StoredItem.decode(key, value);
-                if (pointer.equals(LocalIndexPointers.of(index, item.attributes(), itemKey))) {
+                StoredValue item = new StoredValue(key, value);
+                if (pointer.equals(
+                        LocalIndexPointers.of(index, item.get().attributes(), itemKey))) {
                     return page.take(key, item, pointer);
                 }
             }

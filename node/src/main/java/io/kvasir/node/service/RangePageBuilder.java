@@ -8,8 +8,10 @@ import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Projection;
 import io.kvasir.model.item.Item;
 import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.partition.format.StoredValue;
 import io.kvasir.node.partition.index.VectorEntry;
 import io.kvasir.node.service.Reader.Hidden;
+import io.kvasir.node.store.Space;
 import io.kvasir.proto.EncodedSize;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.PointedItem;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// A builder for one page of a range read.
 final class RangePageBuilder {
     private final ReadResponse.Builder response = ReadResponse.newBuilder();
-    private final Predicate<StoredItem> filter;
-    private final Function<StoredItem, @Nullable Item> projection;
+    private final @Nullable Predicate<StoredItem> filter;
+    private final Function<StoredValue, @Nullable Item> projection;
     private final boolean hasExpression;
     private final boolean countOnly;
     private final boolean pointed;
@@ -50,12 +52,15 @@ final class RangePageBuilder {
             @Nullable Projection projection) {
         this.brief = brief;
         this.hidden = hidden;
-        this.filter = Reader.matcher(filter);
+        this.filter = filter == null ? null : Reader.matcher(filter);
         this.projection = Reader.projector(projection);
         this.hasExpression = filter != null || projection != null;
         this.countOnly = read.getCountOnly();
         this.pointed = read.getLocalIndex().getWithPointers();
-        this.entryAttributes = Set.copyOf(read.getLocalIndex().getEntryAttributesList());
+        this.entryAttributes =
+                read.hasLocalIndex()
+                        ? Set.copyOf(read.getLocalIndex().getEntryAttributesList())
+                        : Set.of();
         this.fetchesItems = read.getLocalIndex().getFetchesItems();
         this.itemBytesMax =
                 Math.clamp(
@@ -72,16 +77,16 @@ final class RangePageBuilder {
     /// Adds the next item.
     ///
     /// @param key the store key
-    /// @param at the item's position in the page's order
+    /// @param pointer the item's position in a local index; null for a page in key order
     /// @return whether the page can take another item
-    boolean take(Bytes key, StoredItem item, Bytes at) {
-        if (VectorEntry.is(item.attributes())) {
+    boolean take(Bytes key, StoredValue item, @Nullable Bytes pointer) {
+        if (VectorEntry.is(item)) {
             // The node must check this, because older routers and direct clients mistake a vector
             // index for an ordinary one.
             throw new InvalidArgumentException("a vector index cannot be queried or scanned");
         }
         boolean decodes = hasExpression || !entryAttributes.isEmpty();
-        if (brief && decodes && item.attributes().length() >= Reader.BRIEF_BYTES_MAX) {
+        if (brief && decodes && item.attributeBytes() >= Reader.BRIEF_BYTES_MAX) {
             tooLong = true;
             return false;
         }
@@ -90,7 +95,7 @@ final class RangePageBuilder {
         if (!entryAttributes.isEmpty()) {
             wholeBytes = fetchesItems ? CapacityUnits.fetchedBytes(sizeBytes) : sizeBytes;
             sizeBytes =
-                    EncodedSize.of(item.attributes(), entryAttributes)
+                    EncodedSize.of(item.get().attributes(), entryAttributes)
                             + (fetchesItems ? wholeBytes : 0);
         }
         scanned++;
@@ -100,13 +105,13 @@ final class RangePageBuilder {
         if (pointed) {
             response.addPointed(
                     PointedItem.newBuilder()
-                            .setPointer(ItemCodec.toWire(at))
+                            .setPointer(ItemCodec.toWire(position(key, pointer)))
                             .setSizeBytes(sizeBytes)
                             .setItemBytes(wholeBytes)
                             .setPassed(passes));
         }
         if (scanned >= limit || scannedBytes >= bytesMax || itemBytes >= itemBytesMax) {
-            endAt(at);
+            endAt(position(key, pointer));
             return false;
         }
         tooLong =
@@ -116,12 +121,16 @@ final class RangePageBuilder {
         return !tooLong;
     }
 
-    private boolean passes(Bytes key, StoredItem item) {
+    private static Bytes position(Bytes key, @Nullable Bytes pointer) {
+        return pointer == null ? Space.inner(key) : pointer;
+    }
+
+    private boolean passes(Bytes key, StoredValue item) {
         if (hidden.is(key, item)) {
             // Counts as scanned, like a filtered item, so that the page stays bounded.
             return false;
         }
-        if (!filter.test(item)) {
+        if (filter != null && !filter.test(item.get())) {
             return false;
         }
         passed++;

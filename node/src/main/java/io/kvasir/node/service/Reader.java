@@ -12,6 +12,7 @@ import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.LastDeletes;
 import io.kvasir.node.partition.TtlRule;
 import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.partition.format.StoredValue;
 import io.kvasir.node.partition.ttl.TtlEntries;
 import io.kvasir.node.store.PartitionStore;
 import io.kvasir.node.store.Space;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A reader of keys and ranges in one partition's store. Cache-only pages are also limited in size,
@@ -50,7 +52,7 @@ public final class Reader {
         Hidden NONE = (key, item) -> false;
 
         /// @param key the store key
-        boolean is(Bytes key, StoredItem item);
+        boolean is(Bytes key, Supplier<StoredItem> item);
 
         static Hidden of(KnownTables tables, long nowSeconds) {
             return tables.rules().isEmpty()
@@ -65,8 +67,8 @@ public final class Reader {
         static Hidden by(String attribute, long nowSeconds) {
             TtlRule rule = TtlRule.by(attribute);
             return (key, item) ->
-                    rule.isExpired(item.attributes(), nowSeconds)
-                            || rule.isExpired(item.ttl(), nowSeconds);
+                    rule.isExpired(item.get().attributes(), nowSeconds)
+                            || rule.isExpired(item.get().ttl(), nowSeconds);
         }
     }
 
@@ -82,30 +84,31 @@ public final class Reader {
         // Single gets: a RocksDB multi-get saves less than a microsecond per key.
         Projection projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
-        Function<StoredItem, @Nullable Item> projected = projector(projection);
+        Function<StoredValue, @Nullable Item> projected = projector(projection);
         long itemBytes = 0;
         ReadResponse.Builder response = ReadResponse.newBuilder();
-        for (ByteString requested : read.getKeysList()) {
-            Bytes key = Space.ITEM.key(ItemCodec.fromWire(requested));
+        for (int i = 0; i < read.getKeysCount(); i++) {
+            Bytes key = Space.ITEM.key(ItemCodec.fromWire(read.getKeys(i)));
             switch (store.get(key, tier)) {
                 case Lookup.NotCached _ -> {
                     return Optional.empty();
                 }
                 case Lookup.Absent _ ->
-                        response.addItems(io.kvasir.proto.internal.v1.StoredItem.newBuilder());
+                        response.addItems(
+                                io.kvasir.proto.internal.v1.StoredItem.getDefaultInstance());
                 case Lookup.Found(Bytes value) -> {
                     itemBytes += value.length();
                     if (projection != null && tier == Tier.CACHE && itemBytes >= BRIEF_BYTES_MAX) {
                         return Optional.empty();
                     }
-                    StoredItem item = StoredItem.decode(key, value);
+                    StoredValue item = new StoredValue(key, value);
                     response.addItems(
                             hidden.is(key, item)
                                     ? hidden(item)
                                     : limited(
                                             wire(item, projected.apply(item)),
                                             read.getItemBytesMax()));
-                    memory.accept(response.getItems(response.getItemsCount() - 1).getItem().size());
+                    memory.accept(response.getItems(i).getItem().size());
                 }
             }
         }
@@ -131,7 +134,7 @@ public final class Reader {
 
     /// An expired item keeps its version. Otherwise a read transaction could not notice that the
     /// item was replaced by one that has expired too, and was present in between.
-    private static io.kvasir.proto.internal.v1.StoredItem hidden(StoredItem item) {
+    private static io.kvasir.proto.internal.v1.StoredItem hidden(StoredValue item) {
         return io.kvasir.proto.internal.v1.StoredItem.newBuilder()
                 .setVersion(item.version())
                 .build();
@@ -171,8 +174,7 @@ public final class Reader {
                         Space.ITEM.range(range),
                         read.getBackward() ? Direction.BACKWARD : Direction.FORWARD,
                         tier,
-                        (key, value) ->
-                                page.take(key, StoredItem.decode(key, value), Space.inner(key)));
+                        (key, value) -> page.take(key, new StoredValue(key, value), null));
         return end == ScanEnd.NOT_CACHED || page.isTooLong()
                 ? Optional.empty()
                 : Optional.of(page.finish());
@@ -201,28 +203,30 @@ public final class Reader {
     }
 
     /// Returns a function that projects an item, or yields null if there is no projection.
-    static Function<StoredItem, @Nullable Item> projector(@Nullable Projection projection) {
+    static Function<StoredValue, @Nullable Item> projector(@Nullable Projection projection) {
         if (projection == null) {
             return _ -> null;
         }
         PathSelection selection = PathSelection.of(projection.paths());
-        return item -> projection.project(selection.decode(item.attributes()));
+        return item -> projection.project(selection.decode(item.get().attributes()));
     }
 
-    static Predicate<StoredItem> matcher(@Nullable BoundCondition filter) {
-        if (filter == null) {
-            return _ -> true;
-        }
+    static Predicate<StoredItem> matcher(BoundCondition filter) {
         PathSelection selection = PathSelection.of(filter.paths());
         return item -> filter.test(selection.decode(item.attributes()));
     }
 
     /// @param projected replaces the whole item; null sends the stored bytes unchanged
-    static io.kvasir.proto.internal.v1.StoredItem wire(StoredItem item, @Nullable Item projected) {
+    static io.kvasir.proto.internal.v1.StoredItem wire(StoredValue item, @Nullable Item projected) {
         return io.kvasir.proto.internal.v1.StoredItem.newBuilder()
                 .setFound(true)
                 .setItem(
-                        projected == null ? bytes(item.attributes()) : ItemCodec.toBytes(projected))
+                        projected == null
+                                ? UnsafeByteOperations.unsafeWrap(
+                                        item.array(),
+                                        StoredItem.HEADER_BYTES,
+                                        item.attributeBytes())
+                                : ItemCodec.toBytes(projected))
                 .setVersion(item.version())
                 .setSizeBytes(item.sizeBytes())
                 .build();

@@ -1,6 +1,5 @@
 package io.kvasir.node.service;
 
-import com.google.protobuf.ByteString;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /// The handler of read requests. It admits a request, reads its items and their locks from memory
 /// or disk, and checks that the partition has not changed meanwhile.
@@ -49,23 +49,30 @@ final class Reads {
         this.ahead = new ReadAhead(disk);
     }
 
+    /// Call it on the caller's thread.
     CompletableFuture<ReadResponse> read(ReadRequest request, IncomingCall caller) {
         List<KeyRange> ranges = ranges(request);
-        return loaded(request, access.admit(request, ranges, caller), caller)
-                .thenComposeAsync(
-                        admitted ->
-                                capacity.read(
-                                        request,
-                                        rest ->
-                                                read(
-                                                        rest,
-                                                        rest.equals(request)
-                                                                ? ranges
-                                                                : ranges(rest),
-                                                        admitted.replica(),
-                                                        admitted.stalenessMs(),
-                                                        caller)),
-                        caller.thread());
+        var admission = loaded(request, access.admit(request, ranges, caller), caller);
+        return admission.state() == Future.State.SUCCESS
+                ? read(request, ranges, admission.resultNow(), caller)
+                : admission.thenComposeAsync(
+                        admitted -> read(request, ranges, admitted, caller), caller.thread());
+    }
+
+    private CompletableFuture<ReadResponse> read(
+            ReadRequest request,
+            List<KeyRange> ranges,
+            Access.Admitted admitted,
+            IncomingCall caller) {
+        return capacity.read(
+                request,
+                rest ->
+                        read(
+                                rest,
+                                rest.equals(request) ? ranges : ranges(rest),
+                                admitted.replica(),
+                                admitted.stalenessMs(),
+                                caller));
     }
 
     /// Prefetches from disk while the read awaits admission.
@@ -96,13 +103,10 @@ final class Reads {
                         RequestKeyspaces.of(request),
                         items,
                         caller,
-                        tier ->
-                                read(request, ranges, replica, tier)
-                                        .map(read ->
-                                                request.hasRange()
-                                                        ? Reader.limited(read, request.getRange())
-                                                        : read))
-                .thenApply(response -> {
+                        tier -> read(request, ranges, replica, tier))
+                .thenApply(read -> {
+                    ReadResponse.Builder response =
+                            request.hasRange() ? Reader.limited(read, request.getRange()) : read;
                     access.requireUnchanged(replica, request.getPartition(), ranges);
                     DeletedTables.report(replica.state(), request, ranges, response);
                     Metering.read(replica, request, ranges, response);
@@ -209,8 +213,8 @@ final class Reads {
                             "the read asks for " + keys + " keys; the limit is " + KEYS_MAX);
                 }
                 List<KeyRange> each = new ArrayList<>(keys);
-                for (ByteString key : request.getKeys().getKeysList()) {
-                    each.add(Access.only(ItemCodec.fromWire(key)));
+                for (int i = 0; i < keys; i++) {
+                    each.add(Access.only(ItemCodec.fromWire(request.getKeys().getKeys(i))));
                 }
                 yield each;
             }

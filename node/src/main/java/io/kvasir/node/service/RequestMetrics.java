@@ -20,7 +20,9 @@ public final class RequestMetrics {
 
     /// @param code the request-level error code; 0 for success
     void record(String operation, int code, long nanos) {
-        timers.computeIfAbsent(new Kind(operation, code), this::timer)
+        Kind kind = new Kind(operation, code);
+        Timer timer = timers.get(kind);
+        (timer != null ? timer : timers.computeIfAbsent(kind, this::timer))
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 

@@ -11,9 +11,11 @@ import io.kvasir.runtime.trace.GrpcTracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,33 +61,66 @@ final class Responder {
             Function<IncomingCall, CompletableFuture<T>> work,
             Function<StorageError, T> failed,
             Function<T, StorageError> error) {
-        long begun = System.nanoTime();
+        respond(operation, caller(), observer, work, failed, error);
+    }
+
+    /// The unary call that this thread has just received.
+    IncomingCall caller() {
+        return IncomingCall.current(here.get(), nanos);
+    }
+
+    <T> void respond(
+            String operation,
+            IncomingCall caller,
+            StreamObserver<T> observer,
+            Function<IncomingCall, CompletableFuture<T>> work,
+            Function<StorageError, T> failed,
+            Function<T, StorageError> error) {
         var _ =
                 GrpcTracing.serve(
                                 operation,
-                                () ->
-                                        begin(work)
-                                                .exceptionally(failure ->
-                                                        failed.apply(rejection(failure))),
+                                () -> begin(work, caller, failed),
                                 response -> StorageErrors.name(error.apply(response)))
-                        .thenAccept(response -> {
-                            int code = error.apply(response).getCode();
-                            metrics.record(operation, code, System.nanoTime() - begun);
-                            observer.onNext(response);
-                            observer.onCompleted();
-                        })
-                        .exceptionally(fault -> {
-                            fail(operation, observer, Errors.cause(fault));
-                            return null;
-                        });
+                        .whenComplete((response, fault) ->
+                                send(operation, caller, observer, response, fault, error));
     }
 
-    private <T> CompletableFuture<T> begin(Function<IncomingCall, CompletableFuture<T>> work) {
-        try {
-            return work.apply(IncomingCall.current(here.get(), nanos));
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
+    private <T> void send(
+            String operation,
+            IncomingCall caller,
+            StreamObserver<T> observer,
+            T response,
+            @Nullable Throwable fault,
+            Function<T, StorageError> error) {
+        if (fault != null) {
+            fail(operation, observer, Errors.cause(fault));
+            return;
         }
+        try {
+            metrics.record(
+                    operation,
+                    error.apply(response).getCode(),
+                    caller.now() - caller.times().begunNanos);
+            observer.onNext(response);
+            observer.onCompleted();
+        } catch (RuntimeException | Error e) {
+            fail(operation, observer, e);
+        }
+    }
+
+    private static <T> CompletableFuture<T> begin(
+            Function<IncomingCall, CompletableFuture<T>> work,
+            IncomingCall caller,
+            Function<StorageError, T> failed) {
+        CompletableFuture<T> response;
+        try {
+            response = work.apply(caller);
+        } catch (RuntimeException e) {
+            response = CompletableFuture.failedFuture(e);
+        }
+        return response.state() == Future.State.SUCCESS
+                ? response
+                : response.exceptionally(failure -> failed.apply(rejection(failure)));
     }
 
     /// Maps a rejected request to the error for its caller.

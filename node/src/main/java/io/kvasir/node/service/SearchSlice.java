@@ -62,7 +62,7 @@ final class SearchSlice {
         this.nearest =
                 new Nearest<>(distance, Math.clamp(search.getTopK(), 1, Limits.SEARCH_RESULTS_MAX));
         this.filter =
-                Reader.matcher(read.hasFilter() ? expressions.filter(read.getFilter()) : null);
+                read.hasFilter() ? Reader.matcher(expressions.filter(read.getFilter())) : _ -> true;
         this.projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
         this.hidden = hidden;
@@ -105,7 +105,7 @@ final class SearchSlice {
     }
 
     private boolean passes(Bytes key, StoredItem item) {
-        return !hidden.is(key, item) && filter.test(item);
+        return !hidden.is(key, () -> item) && filter.test(item);
     }
 
     private void keep(Nearest.Match<VectorEntry> match) {

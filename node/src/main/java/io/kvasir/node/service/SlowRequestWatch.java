@@ -25,6 +25,9 @@ public record SlowRequestWatch(
             PartitionRef partition,
             IncomingCall caller,
             CompletableFuture<T> response) {
+        if (response.isDone() && !log.isSlow(caller.now() - caller.times().begunNanos)) {
+            return response;
+        }
         var _ =
                 response.whenComplete((_, _) -> {
                     long nanos = caller.now() - caller.times().begunNanos;

@@ -162,15 +162,21 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
-        read(request, observer, responder.budgeted(observer, caller -> read(request, caller)));
+        read(
+                request,
+                responder.caller(),
+                observer,
+                responder.budgeted(observer, caller -> read(request, caller)));
     }
 
     private void read(
             ReadRequest request,
+            IncomingCall caller,
             StreamObserver<ReadResponse> observer,
             Function<IncomingCall, CompletableFuture<ReadResponse>> work) {
         responder.respond(
                 operation(request),
+                caller,
                 observer,
                 work,
                 error -> ReadResponse.newBuilder().setError(error).build(),
@@ -201,16 +207,16 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void write(WriteRequest request, StreamObserver<WriteResponse> observer) {
-        write(observer, caller -> write(request, caller));
+        write(request, responder.caller(), observer);
     }
 
     private void write(
-            StreamObserver<WriteResponse> observer,
-            Function<IncomingCall, CompletableFuture<WriteResponse>> work) {
+            WriteRequest request, IncomingCall caller, StreamObserver<WriteResponse> observer) {
         responder.respond(
                 "write",
+                caller,
                 observer,
-                work,
+                _ -> write(request, caller),
                 error -> WriteResponse.newBuilder().setError(error).build(),
                 WriteResponse::getError);
     }
@@ -229,16 +235,18 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
 
     @Override
     public void transact(TransactRequest request, StreamObserver<TransactResponse> observer) {
-        transact(observer, caller -> transact(request, caller));
+        transact(request, responder.caller(), observer);
     }
 
     private void transact(
-            StreamObserver<TransactResponse> observer,
-            Function<IncomingCall, CompletableFuture<TransactResponse>> work) {
+            TransactRequest request,
+            IncomingCall caller,
+            StreamObserver<TransactResponse> observer) {
         responder.respond(
                 "transact",
+                caller,
                 observer,
-                work,
+                _ -> transact(request, caller),
                 error -> TransactResponse.newBuilder().setError(error).build(),
                 TransactResponse::getError);
     }
@@ -255,7 +263,8 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
         IncomingCall caller = new IncomingCall(deadline, thread, nanos);
         // The pacer slows jobs down when clients' requests are slow. Requests to the job table do
         // not count as such, or a job would slow down because of its own checkpoints.
-        if (!meters.isOfJobs(RequestKeyspaces.of(request))) {
+        // A page can be slow because of its filter.
+        if (!request.getRead().hasRange() && !meters.isOfJobs(RequestKeyspaces.of(request))) {
             boolean isLocal =
                     request.hasRead() && request.getRead().getConsistency() != Consistency.STRONG;
             // An eventual read's wait for pending writes depends on distance, and not on load.
@@ -270,16 +279,14 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
             case READ ->
                     read(
                             request.getRead(),
+                            caller,
                             reply.as(PipelineResponse.Builder::setRead),
                             _ -> read(request.getRead(), caller).thenApply(reply::budgeted));
             case WRITE ->
-                    write(
-                            reply.as(PipelineResponse.Builder::setWrite),
-                            _ -> write(request.getWrite(), caller));
+                    write(request.getWrite(), caller, reply.as(PipelineResponse.Builder::setWrite));
             case STEP ->
                     transact(
-                            reply.as(PipelineResponse.Builder::setStep),
-                            _ -> transact(request.getStep(), caller));
+                            request.getStep(), caller, reply.as(PipelineResponse.Builder::setStep));
             case REQUEST_NOT_SET ->
                     reply.fail(Status.UNIMPLEMENTED.withDescription("an unknown kind of request"));
         }

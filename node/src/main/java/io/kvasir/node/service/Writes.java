@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The handler of write requests. It validates a request, submits it to the partition's proposer,
 /// and returns a result for each operation.
@@ -52,8 +53,8 @@ final class Writes {
                             + OPERATIONS_MAX);
         }
         List<KeyRange> ranges = new ArrayList<>(request.getOperationsCount());
-        for (WriteOperation operation : request.getOperationsList()) {
-            ranges.add(Access.only(ItemCodec.fromWire(operation.getKey())));
+        for (int i = 0; i < request.getOperationsCount(); i++) {
+            ranges.add(Access.only(ItemCodec.fromWire(request.getOperations(i).getKey())));
         }
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica ->
@@ -64,26 +65,22 @@ final class Writes {
     private CompletableFuture<WriteResponse> write(
             WriteRequest request, List<KeyRange> ranges, Replica replica, IncomingCall caller) {
         List<WriteCommand> evaluated = new ArrayList<>(request.getOperationsCount());
-        List<Optional<WriteResult>> rejected = new ArrayList<>(request.getOperationsCount());
+        @Nullable WriteResult[] rejected = new WriteResult[request.getOperationsCount()];
         long[] deadlines = new long[request.getOperationsCount()];
-        for (WriteOperation operation : request.getOperationsList()) {
+        for (int i = 0; i < rejected.length; i++) {
+            WriteOperation operation = request.getOperations(i);
             try {
                 deadlines[evaluated.size()] =
                         caller.deadlineNanos(operation.getDeadlineEarlierMicros());
-                evaluated.add(
-                        commands.of(
-                                operation,
-                                ResponseSizes.returnedBytesMax(request, rejected.size())));
-                rejected.add(Optional.empty());
+                evaluated.add(commands.of(operation, ResponseSizes.returnedBytesMax(request, i)));
             } catch (InvalidArgumentException e) {
-                rejected.add(
-                        Optional.of(
-                                WriteResult.newBuilder()
-                                        .setError(
-                                                StorageErrors.of(
-                                                        ErrorCode.INVALID_ARGUMENT,
-                                                        String.valueOf(e.getMessage())))
-                                        .build()));
+                rejected[i] =
+                        WriteResult.newBuilder()
+                                .setError(
+                                        StorageErrors.of(
+                                                ErrorCode.INVALID_ARGUMENT,
+                                                String.valueOf(e.getMessage())))
+                                .build();
             }
         }
         long submitted = caller.now();
@@ -107,7 +104,7 @@ final class Writes {
     }
 
     private WriteResponse response(
-            Replica replica, List<Optional<WriteResult>> rejected, WriteOutcomes reply) {
+            Replica replica, @Nullable WriteResult[] rejected, WriteOutcomes reply) {
         if (isAll(reply, ErrorCode.NOT_LEADER)) {
             throw new RejectedException(StorageErrors.notLeader(replica));
         }
@@ -116,22 +113,22 @@ final class Writes {
                         .setAppliedIndex(reply.appliedIndex())
                         .setLevel(level.get().value());
         int next = 0;
-        for (Optional<WriteResult> early : rejected) {
+        for (WriteResult early : rejected) {
             response.addResults(
-                    early.isPresent()
-                            ? early.get()
-                            : result(replica, reply.outcomes().get(next++)));
+                    early != null ? early : result(replica, reply.outcomes().get(next++)));
         }
         return response.build();
     }
 
     /// Whether every write failed with this code, so none was evaluated.
     private static boolean isAll(WriteOutcomes reply, ErrorCode code) {
-        return !reply.outcomes().isEmpty()
-                && reply.outcomes().stream()
-                        .allMatch(outcome ->
-                                outcome instanceof WriteOutcome.Failed failed
-                                        && failed.code() == code);
+        List<WriteOutcome> outcomes = reply.outcomes();
+        for (int i = 0; i < outcomes.size(); i++) {
+            if (!(outcomes.get(i) instanceof WriteOutcome.Failed failed && failed.code() == code)) {
+                return false;
+            }
+        }
+        return !outcomes.isEmpty();
     }
 
     private static boolean isNotLeader(WriteOutcome outcome) {
@@ -149,8 +146,12 @@ final class Writes {
                             Optional<Bytes> attributes,
                             List<IndexUnits> indexes) -> {
                 result.setVersion(version).setOldSizeBytes(oldSize).setNewSizeBytes(newSize);
-                indexes.forEach(each -> result.addIndexUnits(IndexCodec.toWire(each)));
-                attributes.ifPresent(bytes -> result.setAttributes(Reader.bytes(bytes)));
+                for (int i = 0; i < indexes.size(); i++) {
+                    result.addIndexUnits(IndexCodec.toWire(indexes.get(i)));
+                }
+                if (attributes.isPresent()) {
+                    result.setAttributes(Reader.bytes(attributes.get()));
+                }
             }
             case WriteOutcome.Failed failed -> {
                 result.setError(

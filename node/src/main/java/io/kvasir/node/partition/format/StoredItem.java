@@ -1,11 +1,9 @@
 package io.kvasir.node.partition.format;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.CorruptionException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /// The stored form of an item: checksum (4 B), format (1), flags (1), origin region (2), version
 /// (8), size (4), attributes (a serialized `kvasir.v1.Item`). With the flag `HAS_TTL`, `ttl` and
@@ -17,9 +15,9 @@ import java.util.Arrays;
 /// @param ttl in the entry of a global index that does not project the TTL attribute, a serialized
 ///   item with only that attribute; otherwise empty
 public record StoredItem(long version, int sizeBytes, Bytes attributes, int origin, Bytes ttl) {
-    private static final int FORMAT = 1;
+    static final int FORMAT = 1;
     private static final int NO_FLAGS = 0;
-    private static final int HAS_TTL = 1;
+    static final int HAS_TTL = 1;
 
     public static final int HEADER_BYTES = Checksum.BYTES + 1 + 1 + 2 + Long.BYTES + Integer.BYTES;
 
@@ -71,24 +69,6 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes, int orig
 
     /// @throws CorruptionException if the value is corrupt
     public static StoredItem decode(Bytes key, Bytes value) {
-        ByteReader reader = new ByteReader(Checksum.verified(key, value)).skip(Checksum.BYTES);
-        int format = reader.octet();
-        if (format != FORMAT) {
-            throw new CorruptionException(
-                    "the item under " + GlobalKey.shown(key) + " has the unknown format " + format);
-        }
-        int flags = reader.octet();
-        int origin = reader.octet() << 8 | reader.octet();
-        long version = reader.fixed64();
-        int size =
-                reader.octet() << 24 | reader.octet() << 16 | reader.octet() << 8 | reader.octet();
-        Bytes rest = reader.rest();
-        if ((flags & HAS_TTL) == 0) {
-            return new StoredItem(version, size, rest, origin);
-        }
-        int ttlEnd = rest.length() - Integer.BYTES;
-        int ttlStart = ttlEnd - ByteBuffer.wrap(rest.array()).getInt(ttlEnd);
-        Bytes ttl = Bytes.ofOwned(Arrays.copyOfRange(rest.array(), ttlStart, ttlEnd));
-        return new StoredItem(version, size, rest.first(ttlStart), origin, ttl);
+        return new StoredValue(key, value).get();
     }
 }

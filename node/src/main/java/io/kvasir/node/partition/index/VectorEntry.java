@@ -5,6 +5,7 @@ import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.vector.PackedVector;
 import io.kvasir.model.vector.Scorer;
 import io.kvasir.node.partition.format.StoredItem;
+import io.kvasir.node.partition.format.StoredValue;
 import java.nio.ByteBuffer;
 
 /// The stored attributes of a vector index entry: a marker (1 B), the dimensions (2 B), a
@@ -31,6 +32,10 @@ public record VectorEntry(Bytes stored) {
     /// Whether stored attributes are those of a vector index entry.
     public static boolean is(Bytes stored) {
         return !stored.isEmpty() && stored.array()[0] == MARKER;
+    }
+
+    public static boolean is(StoredValue value) {
+        return value.attributeBytes() > 0 && value.array()[StoredItem.HEADER_BYTES] == MARKER;
     }
 
     /// Scores the entry in an encoded `StoredItem` without copying it.

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The log entries that implement TTL. Each write adds an expiry index entry for its item, and the
@@ -177,7 +178,7 @@ public final class TtlEntries {
                             && isHidden(
                                     tables,
                                     Space.inner(key),
-                                    StoredItem.decode(key, stored),
+                                    () -> StoredItem.decode(key, stored),
                                     nowSeconds)
                     ? null
                     : stored;
@@ -186,10 +187,10 @@ public final class TtlEntries {
 
     /// Whether the item has expired and its table hides expired items.
     public static boolean isHidden(
-            KnownTables tables, Bytes globalKey, StoredItem item, long nowSeconds) {
+            KnownTables tables, Bytes globalKey, Supplier<StoredItem> item, long nowSeconds) {
         Optional<TtlRule> rule = tables.ttlRule(GlobalKey.keyspaceOf(globalKey));
         return rule.isPresent()
                 && !rule.get().returnsExpired()
-                && rule.get().isExpired(item.attributes(), nowSeconds);
+                && rule.get().isExpired(item.get().attributes(), nowSeconds);
     }
 }
