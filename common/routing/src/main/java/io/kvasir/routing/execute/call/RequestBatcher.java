@@ -226,8 +226,7 @@ final class RequestBatcher<Q, R> {
         private synchronized @Nullable Batch<Q, R> take(List<Pending<Q, R>> late) {
             flushing = false;
             long now = nanoTime.getAsLong();
-            long wait =
-                    waiting.isEmpty() ? 0 : pacer.waitNanos(now);
+            long wait = waiting.isEmpty() ? 0 : pacer.waitNanos(now);
             if (wait > 0) {
                 if (pacer.needsTimer(now, wait)) {
                     after(wait, () -> resume(0));
