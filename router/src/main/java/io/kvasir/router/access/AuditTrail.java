@@ -14,8 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +26,11 @@ final class AuditTrail {
     private final Origin origin;
     private final String user;
     private final String accessKeyId;
-    private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
-    private final Queue<AuditTrail> parts = new ConcurrentLinkedQueue<>();
+
+    // Null while empty, as they are for nearly all requests.
+    private @Nullable List<Grant> grants;
+    private @Nullable List<AuditTrail> parts;
+
     private volatile Supplier<Map<String, ?>> parameters = Map::of;
 
     /// The permission of a statement that is not yet granted or denied. It is kept so that the
@@ -45,8 +46,9 @@ final class AuditTrail {
 
     /// Returns the trail of a part of the request. If it has not ended by the time this trail ends,
     /// it ends then.
-    AuditTrail part() {
+    synchronized AuditTrail part() {
         AuditTrail part = new AuditTrail(log, origin, user, accessKeyId);
+        parts = parts == null ? new ArrayList<>() : parts;
         parts.add(part);
         return part;
     }
@@ -62,8 +64,25 @@ final class AuditTrail {
     void granted(Permission permission, Account account) {
         undecided = null;
         if (log.records(permission.auditKind())) {
-            grants.add(new Grant(permission, account));
+            add(new Grant(permission, account));
         }
+    }
+
+    private synchronized void add(Grant grant) {
+        grants = grants == null ? new ArrayList<>() : grants;
+        grants.add(grant);
+    }
+
+    private synchronized List<Grant> takeGrants() {
+        List<Grant> taken = grants == null ? Collections.emptyList() : grants;
+        grants = null;
+        return taken;
+    }
+
+    private synchronized List<AuditTrail> takeParts() {
+        List<AuditTrail> taken = parts == null ? Collections.emptyList() : parts;
+        parts = null;
+        return taken;
     }
 
     void denied(Permission permission, Account account) {
@@ -80,10 +99,10 @@ final class AuditTrail {
         if (failedEarly != null) {
             granted(failedEarly.permission, failedEarly.account);
         }
-        for (Grant each = grants.poll(); each != null; each = grants.poll()) {
+        for (Grant each : takeGrants()) {
             write(each.permission.auditKind(), each, outcome, each.permission.partitionKeys());
         }
-        for (AuditTrail each = parts.poll(); each != null; each = parts.poll()) {
+        for (AuditTrail each : takeParts()) {
             each.end(outcome);
         }
     }
@@ -94,8 +113,7 @@ final class AuditTrail {
                 new ArrayList<>(Collections.nCopies(batch.entries().size(), Guard.DONE));
         reply.unprocessed()
                 .forEach(failed -> outcomes.set(failed.index(), failed.failure().code().name()));
-        for (Grant each = grants.poll(); each != null; each = grants.poll()) {
-            Grant grant = each;
+        for (Grant grant : takeGrants()) {
             Iterator<String> keys = grant.permission.partitionKeys().iterator();
             Map<String, List<String>> keysByOutcome = new LinkedHashMap<>();
             for (int i = 0; i < outcomes.size(); i++) {

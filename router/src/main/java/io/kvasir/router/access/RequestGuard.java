@@ -33,15 +33,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The authorization of one request, which it reports to its [AuditTrail]. A denial is thrown as a
 /// `RequestFailedException` with PERMISSION_DENIED. No decision reads an item.
@@ -67,7 +66,7 @@ public final class RequestGuard implements Guard {
 
     private final AuditTrail trail;
 
-    private final Queue<Permission> grantedSelects = new ConcurrentLinkedQueue<>();
+    private volatile List<Permission> grantedSelects = List.of();
 
     /// @param local the guard of the same request in this region
     private record Remote(RequestGuard local, Supplier<Table> replica) {}
@@ -327,7 +326,9 @@ public final class RequestGuard implements Guard {
         if (statement instanceof Statement.Select select) {
             Permission exact = ItemPermissions.select(permission, table, select);
             grant(enclosed(exact), Optional.of(table));
-            grantedSelects.add(exact);
+            synchronized (this) {
+                grantedSelects = Stream.concat(grantedSelects.stream(), Stream.of(exact)).toList();
+            }
         }
         return table;
     }

@@ -31,6 +31,11 @@ record SignedRequest(
                     "X-Amz-SignedHeaders",
                     "X-Amz-Date");
 
+    // Most requests repeat these texts of the previous one, and then need no copy or new hash. Any
+// value will do, so races are harmless.
+    private static String lastCredential = "";
+    private static String lastSignedHeaders = "";
+
     sealed interface Result {}
 
     record Read(SignedRequest signed) implements Result {}
@@ -57,9 +62,13 @@ record SignedRequest(
     }
 
     private static Result readHeader(HttpRequest request, String header) {
-        String credential = part(header, "Credential=");
-        String signature = part(header, "Signature=");
-        String signedHeaders = part(header, "SignedHeaders=");
+        String credential = part(header, "Credential=", lastCredential);
+        String signature = part(header, "Signature=", "");
+        String signedHeaders = part(header, "SignedHeaders=", lastSignedHeaders);
+        if (!credential.equals(lastCredential) || !signedHeaders.equals(lastSignedHeaders)) {
+            lastCredential = credential;
+            lastSignedHeaders = signedHeaders;
+        }
         @Nullable String date = request.header("x-amz-date");
         date = date == null ? request.header("date") : date;
         if (credential.isEmpty()
@@ -75,10 +84,7 @@ record SignedRequest(
                             + "Authorization="
                             + header);
         }
-        String algorithm =
-                header.startsWith(SignatureV4.ALGORITHM + " ")
-                        ? SignatureV4.ALGORITHM
-                        : word(header, 0);
+        String algorithm = word(header, 0, SignatureV4.ALGORITHM);
         return new Read(
                 new SignedRequest(
                         algorithm, credential, signedHeaders, signature, date, "0", false));
@@ -91,19 +97,23 @@ record SignedRequest(
     /// Returns an empty text if the part is absent.
     ///
     /// @param name includes the trailing equals sign
-    private static String part(String header, String name) {
+    private static String part(String header, String name, String likely) {
         int start = header.indexOf(name);
         while (start > 0 && !isBetweenParts(header.charAt(start - 1))) {
             start = header.indexOf(name, start + 1);
         }
-        return start < 0 ? "" : word(header, start + name.length());
+        return start < 0 ? "" : word(header, start + name.length(), likely);
     }
 
-    private static String word(String header, int start) {
+    /// @param likely returned in place of an equal copy
+    private static String word(String header, int start, String likely) {
         int comma = header.indexOf(',', start);
         int end = comma < 0 ? header.length() : comma;
         int space = header.indexOf(' ', start, end);
-        return header.substring(start, space < 0 ? end : space);
+        int length = (space < 0 ? end : space) - start;
+        return length == likely.length() && header.startsWith(likely, start)
+                ? likely
+                : header.substring(start, start + length);
     }
 
     private static boolean isBetweenParts(char c) {

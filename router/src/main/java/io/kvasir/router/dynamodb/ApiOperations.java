@@ -187,7 +187,9 @@ public final class ApiOperations {
                         calls -> calls.authorizeStrongReplica(operation, request, call, guard));
             }
         }
-        regional.ifPresent(calls -> calls.requireLocal(request, call));
+        if (regional.isPresent()) {
+            regional.get().requireLocal(request, call);
+        }
         return operation.handler().handle(request, call);
     }
 

@@ -25,6 +25,7 @@ import io.kvasir.router.dynamodb.operation.Call;
 import io.kvasir.router.dynamodb.operation.ConsumedCapacity;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.router.http.BodyDecompressor;
+import io.kvasir.router.http.HeaderMap;
 import io.kvasir.router.http.HttpHandler;
 import io.kvasir.router.http.HttpReply;
 import io.kvasir.router.http.HttpRequest;
@@ -36,11 +37,10 @@ import io.kvasir.routing.Guard;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -257,7 +257,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
                 }
                 unread = counted.get();
             }
-            SequencedMap<String, String> headers = headers(replyType, body);
+            Map<String, String> headers = headers(replyType, body);
             OptionalLong age = cacheAge.millis();
             if (age.isPresent()) {
                 headers.put(CacheAge.HEADER, Long.toString(age.getAsLong()));
@@ -417,7 +417,7 @@ public final class DynamoDbEndpoint implements HttpHandler {
 
     private HttpReply reply(DynamoDbError error, String contentType) {
         byte[] body = JsonReply.error(error, arn::of);
-        SequencedMap<String, String> headers = headers(contentType, body);
+        Map<String, String> headers = headers(contentType, body);
         error.throttling()
                 .map(throttling -> Long.toString(throttling.retryAfter().toMillis()))
                 .ifPresent(millis -> headers.put("x-amz-retry-after", millis));
@@ -428,10 +428,10 @@ public final class DynamoDbEndpoint implements HttpHandler {
         return new HttpReply(status, headers(contentType, body), Bytes.ofOwned(body));
     }
 
-    private SequencedMap<String, String> headers(String contentType, byte[] body) {
+    private Map<String, String> headers(String contentType, byte[] body) {
         CRC32 crc = new CRC32();
         crc.update(body);
-        SequencedMap<String, String> headers = LinkedHashMap.newLinkedHashMap(3);
+        Map<String, String> headers = HeaderMap.forCount(3);
         headers.put("x-amzn-RequestId", requestIds.get());
         headers.put("x-amz-crc32", Long.toString(crc.getValue()));
         headers.put("Content-Type", contentType);

@@ -38,7 +38,7 @@ public final class CallDispatcher {
 
     private final RequestLimit limit;
     private final RouterMetrics metrics;
-    private final Duration deadlineDefault;
+    private final long timeoutNanosDefault;
     private final LongSupplier nanoTime;
 
     /// @param deadlineDefault applies to calls without a deadline
@@ -49,7 +49,7 @@ public final class CallDispatcher {
             LongSupplier nanoTime) {
         this.limit = limit;
         this.metrics = metrics;
-        this.deadlineDefault = deadlineDefault;
+        this.timeoutNanosDefault = TimeUnit.NANOSECONDS.convert(deadlineDefault);
         this.nanoTime = nanoTime;
     }
 
@@ -86,8 +86,8 @@ public final class CallDispatcher {
         dispatch(
                 operation,
                 requested == null
-                        ? deadlineDefault
-                        : Duration.ofNanos(requested.timeRemaining(TimeUnit.NANOSECONDS)),
+                        ? timeoutNanosDefault
+                        : requested.timeRemaining(TimeUnit.NANOSECONDS),
                 work,
                 new Callback<>() {
                     @Override
@@ -119,7 +119,7 @@ public final class CallDispatcher {
 
     /// Starts a streaming call that lasts until the client ends it.
     <R> void begin(String operation, Work<R> work, Callback<R> callback) {
-        dispatch(operation, deadlineDefault, work, callback);
+        dispatch(operation, timeoutNanosDefault, work, callback);
     }
 
     RequestLimit limit() {
@@ -127,14 +127,14 @@ public final class CallDispatcher {
     }
 
     /// The timeout of requests without a deadline.
-    Duration deadlineDefault() {
-        return deadlineDefault;
+    long timeoutNanosDefault() {
+        return timeoutNanosDefault;
     }
 
     /// Runs one request.
     ///
-    /// @param left the time until its deadline
-    <R> void dispatch(String operation, Duration left, Work<R> work, Callback<R> callback) {
+    /// @param leftNanos the time until its deadline
+    <R> void dispatch(String operation, long leftNanos, Work<R> work, Callback<R> callback) {
         long start = nanoTime.getAsLong();
         try {
             limit.enter();
@@ -142,7 +142,7 @@ public final class CallDispatcher {
             end(operation, start, callback, null, e);
             return;
         }
-        new Admitted<>(operation, start, deadline(left), work, callback).run();
+        new Admitted<>(operation, start, deadline(leftNanos), work, callback).run();
     }
 
     /// A request that holds a slot under the limit until it ends.
@@ -227,8 +227,8 @@ public final class CallDispatcher {
         callback.failed(failure);
     }
 
-    private static Deadline deadline(Duration left) {
-        long nanos = (left.compareTo(DEADLINE_MAX) < 0 ? left : DEADLINE_MAX).toNanos();
+    private static Deadline deadline(long leftNanos) {
+        long nanos = Math.min(leftNanos, DEADLINE_MAX.toNanos());
         long reserved = Math.min(RESPONSE_NANOS_MAX, Math.max(nanos, 0) / 10);
         return Deadline.after(nanos - reserved, TimeUnit.NANOSECONDS);
     }

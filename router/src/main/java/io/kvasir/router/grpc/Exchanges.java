@@ -28,9 +28,12 @@ import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,9 +131,10 @@ final class Exchanges {
         private static boolean isLarge(RawExchangeRequests requests) {
             long largest = 0;
             long total = 0;
-            for (ByteString request : requests.getRequestsList()) {
-                largest = Math.max(largest, request.size());
-                total += request.size();
+            for (int i = 0; i < requests.getRequestsCount(); i++) {
+                int bytes = requests.getRequests(i).size();
+                largest = Math.max(largest, bytes);
+                total += bytes;
             }
             return MemoryLimit.isLargeBatch(largest, total);
         }
@@ -154,7 +158,12 @@ final class Exchanges {
         }
 
         private void readNext(int requests) {
-            var _ = dispatcher.limit().capacity(requests).thenRun(() -> call.request(1));
+            CompletableFuture<Boolean> capacity = dispatcher.limit().capacity(requests);
+            if (capacity.isDone()) {
+                call.request(1);
+            } else {
+                var _ = capacity.thenRun(() -> call.request(1));
+            }
         }
 
         /// The client disconnected or sent an unparsable message.
@@ -208,76 +217,79 @@ final class Exchanges {
 
         private void start(ExchangeRequest request) {
             DataMethod<?, ?, ?> method = DataMethods.of(request);
-            if (method == null) {
-                dispatch(request, "Exchange", false, _ -> unknown(request));
-            } else {
-                dispatch(
-                        request,
-                        method.name(),
-                        !method.isWrite(),
-                        caller -> run(method, request, caller));
-            }
-        }
-
-        private <Q, W extends Message> CompletableFuture<RawExchangeReply.Builder> run(
-                DataMethod<Q, ?, W> method, ExchangeRequest request, Caller caller) {
-            DataMethod.ExchangeFields<Q, W> fields = method.exchange().orElseThrow();
-            RawExchangeReply.Builder reply = RawExchangeReply.newBuilder().setId(request.getId());
-            return method.rawHandler()
-                    .handle(backend, fields.getRequest().apply(request), caller)
-                    .thenApply(response -> fields.setResponse().apply(reply, response));
-        }
-
-        private static CompletableFuture<RawExchangeReply.Builder> unknown(
-                ExchangeRequest request) {
-            return CompletableFuture.failedFuture(
-                    new RequestFailedException(
-                            RequestFailure.of(
-                                    ErrorCode.UNSUPPORTED,
-                                    "request "
-                                            + request.getId()
-                                            + " has a type that this router does not support")));
-        }
-
-        private void dispatch(
-                ExchangeRequest request,
-                String operation,
-                boolean isRead,
-                CallDispatcher.Work<RawExchangeReply.Builder> work) {
             long millis = request.getTimeoutMs();
-            dispatcher.dispatch(
-                    operation,
-                    millis == 0 ? dispatcher.deadlineDefault() : Duration.ofMillis(millis),
-                    work,
-                    new CallDispatcher.Callback<>() {
-                        @Override
-                        public void done(RawExchangeReply.Builder reply) {
-                            RawExchangeReply built = reply.build();
-                            client.tryAdd(built.getSerializedSize(), isRead)
-                                    .ifPresentOrElse(
-                                            memory -> enqueue(built, memory),
-                                            () -> failed(client.unsent().throttled()));
-                        }
+            long nanos =
+                    millis == 0
+                            ? dispatcher.timeoutNanosDefault()
+                            : TimeUnit.MILLISECONDS.toNanos(millis);
+            Request<?, ?> started = new Request<>(method, request);
+            started.dispatch(nanos);
+        }
 
-                        @Override
-                        public void failed(RequestFailure failure) {
-                            if (failure.code() == ErrorCode.UNAUTHENTICATED
-                                    || failure.equals(AccessInterceptor.EXPIRED_DURING_CALL)) {
-                                // Ask the client to start a new call, which can carry new
-                                // credentials. Ending this one with a status would also fail its
-                                // writes in flight, which may yet succeed.
-                                close();
-                            }
-                            Exchange.this.done(
-                                    RawExchangeReply.newBuilder()
-                                            .setId(request.getId())
-                                            .setError(
-                                                    Errors.fitting(
-                                                            Errors.toWire(failure),
-                                                            MessageLimits.REPLY_BYTES_MAX))
-                                            .build());
-                        }
-                    });
+        private final class Request<Q, W extends Message>
+                implements CallDispatcher.Work<W>, CallDispatcher.Callback<W> {
+            /// Null if this router does not know it.
+            private final @Nullable DataMethod<Q, ?, W> method;
+
+            private final ExchangeRequest request;
+
+            Request(@Nullable DataMethod<Q, ?, W> method, ExchangeRequest request) {
+                this.method = method;
+                this.request = request;
+            }
+
+            void dispatch(long timeoutNanos) {
+                dispatcher.dispatch(
+                        method == null ? "Exchange" : method.name(), timeoutNanos, this, this);
+            }
+
+            @Override
+            public CompletableFuture<W> start(Caller caller) {
+                if (method == null) {
+                    throw new RequestFailedException(
+                            ErrorCode.UNSUPPORTED,
+                            "request "
+                                    + request.getId()
+                                    + " has a type that this router does not support");
+                }
+                Q fields = method.exchange().orElseThrow().getRequest().apply(request);
+                return method.rawHandler().handle(backend, fields, caller);
+            }
+
+            @Override
+            public void done(W response) {
+                DataMethod<Q, ?, W> known = Objects.requireNonNull(method);
+                RawExchangeReply reply =
+                        known.exchange()
+                                .orElseThrow()
+                                .setResponse()
+                                .apply(reply(), response)
+                                .build();
+                Optional<UnsentResponses.Reservation> memory =
+                        client.tryAdd(reply.getSerializedSize(), !known.isWrite());
+                if (memory.isPresent()) {
+                    enqueue(reply, memory.get());
+                } else {
+                    failed(client.unsent().throttled());
+                }
+            }
+
+            @Override
+            public void failed(RequestFailure failure) {
+                if (failure.code() == ErrorCode.UNAUTHENTICATED
+                        || failure.equals(AccessInterceptor.EXPIRED_DURING_CALL)) {
+                    // Ask the client to start a new call, which can carry new credentials. Ending
+                    // this one with a status would also fail its writes in flight, which may yet
+                    // succeed.
+                    close();
+                }
+                var error = Errors.fitting(Errors.toWire(failure), MessageLimits.REPLY_BYTES_MAX);
+                Exchange.this.done(reply().setError(error).build());
+            }
+
+            private RawExchangeReply.Builder reply() {
+                return RawExchangeReply.newBuilder().setId(request.getId());
+            }
         }
 
         private void done(RawExchangeReply reply) {

@@ -34,10 +34,8 @@ import io.netty.util.concurrent.Future;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -447,7 +445,7 @@ final class Http2Streams extends Http2ConnectionHandler {
             Http2Headers sent, Bytes body, RemoteEnd peer, BooleanSupplier isGone) {
         String method = "";
         String path = "";
-        SequencedMap<String, String> headers = new LinkedHashMap<>();
+        Map<String, String> headers = HeaderMap.forCount(sent.size());
         for (Map.Entry<CharSequence, CharSequence> header : sent) {
             String name = header.getKey().toString();
             String value = header.getValue().toString();

@@ -21,7 +21,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -162,7 +161,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private Waiting received(Channel channel) {
         var sent = Objects.requireNonNull(head);
-        SequencedMap<String, String> headers = new LinkedHashMap<>();
+        Map<String, String> headers = HeaderMap.forCount(sent.headers().size());
         int hosts = 0;
         for (var each = sent.headers().iteratorCharSequence(); each.hasNext(); ) {
             Map.Entry<CharSequence, CharSequence> header = each.next();
@@ -180,7 +179,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         RemoteEnd.of(channel),
                         () -> !channel.isActive());
         boolean isProper = hosts == 1 || !sent.protocolVersion().equals(HttpVersion.HTTP_1_1);
-        return new Waiting(request, HttpUtil.isKeepAlive(sent), isProper);
+        boolean keepsAlive =
+                headers.containsKey("connection")
+                        ? HttpUtil.isKeepAlive(sent)
+                        : sent.protocolVersion().isKeepAliveDefault();
+        return new Waiting(request, keepsAlive, isProper);
     }
 
     private void next(ChannelHandlerContext on) {

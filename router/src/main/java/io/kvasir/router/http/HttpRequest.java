@@ -1,7 +1,7 @@
 package io.kvasir.router.http;
 
 import io.kvasir.model.Bytes;
-import java.util.SequencedMap;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public record HttpRequest(
         String method,
         String rawPath,
         String rawQuery,
-        SequencedMap<String, String> headers,
+        Map<String, String> headers,
         Bytes body,
         RemoteEnd peer,
         BooleanSupplier isGone) {
@@ -28,7 +28,7 @@ public record HttpRequest(
             String method,
             String rawPath,
             String rawQuery,
-            SequencedMap<String, String> headers,
+            Map<String, String> headers,
             Bytes body) {
         this(method, rawPath, rawQuery, headers, body, RemoteEnd.UNKNOWN, () -> false);
     }
@@ -38,7 +38,7 @@ public record HttpRequest(
     static HttpRequest of(
             String method,
             String target,
-            SequencedMap<String, String> headers,
+            Map<String, String> headers,
             Bytes body,
             RemoteEnd peer,
             BooleanSupplier isGone) {

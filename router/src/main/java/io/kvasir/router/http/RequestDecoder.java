@@ -1,5 +1,9 @@
 package io.kvasir.router.http;
 
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.util.AsciiString;
@@ -20,7 +24,27 @@ final class RequestDecoder extends HttpRequestDecoder {
     private int position;
 
     RequestDecoder() {
-        super(FIRST_LINE_BYTES_MAX, NettyHttpServer.HEADERS_BYTES_MAX, CHUNK_BYTES_MAX);
+        super(
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(FIRST_LINE_BYTES_MAX)
+                        .setMaxHeaderSize(NettyHttpServer.HEADERS_BYTES_MAX)
+                        .setMaxChunkSize(CHUNK_BYTES_MAX)
+                        .setTrailersFactory(
+                                new IgnoredTrailers(
+                                        DefaultHttpHeadersFactory.trailersFactory().newHeaders())));
+    }
+
+    /// Netty gives every body a table for trailers. Nothing reads them, so one table is enough.
+    private record IgnoredTrailers(HttpHeaders table) implements HttpHeadersFactory {
+        @Override
+        public HttpHeaders newHeaders() {
+            return table.clear();
+        }
+
+        @Override
+        public HttpHeaders newEmptyHeaders() {
+            return table.clear();
+        }
     }
 
     @Override

@@ -82,15 +82,18 @@ public final class RouterMetrics implements RoutingEvents {
     /// @param api `grpc` or `dynamodb`; the label keeps its released name for compatibility
     /// @param outcome `DONE` or the name of the error code
     public void requested(String api, String operation, String outcome, long nanos) {
-        requests.computeIfAbsent(
-                        new RequestKey(api, operation, outcome),
-                        key ->
-                                histogram("kvasir.requests", "Client requests by API")
-                                        .tag("door", api)
-                                        .tag("operation", operation)
-                                        .tag("outcome", outcome)
-                                        .register(registry))
+        RequestKey key = new RequestKey(api, operation, outcome);
+        Timer known = requests.get(key);
+        (known != null ? known : requests.computeIfAbsent(key, this::timer))
                 .record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Timer timer(RequestKey key) {
+        return histogram("kvasir.requests", "Client requests by API")
+                .tag("door", key.api())
+                .tag("operation", key.operation())
+                .tag("outcome", key.outcome())
+                .register(registry);
     }
 
     public void unknownMember(String operation) {
@@ -150,15 +153,18 @@ public final class RouterMetrics implements RoutingEvents {
         if (attempts.size() > SERIES_MAX) {
             return;
         }
-        attempts.computeIfAbsent(
-                        new AttemptKey(node, method, responded),
-                        key ->
-                                histogram("kvasir.storage.calls", "Calls to storage nodes")
-                                        .tag("node", node.value())
-                                        .tag("method", method)
-                                        .tag("answered", Boolean.toString(responded))
-                                        .register(registry))
+        AttemptKey key = new AttemptKey(node, method, responded);
+        Timer known = attempts.get(key);
+        (known != null ? known : attempts.computeIfAbsent(key, this::timer))
                 .record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Timer timer(AttemptKey key) {
+        return histogram("kvasir.storage.calls", "Calls to storage nodes")
+                .tag("node", key.node().value())
+                .tag("method", key.method())
+                .tag("answered", Boolean.toString(key.responded()))
+                .register(registry);
     }
 
     @Override

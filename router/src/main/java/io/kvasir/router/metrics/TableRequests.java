@@ -90,7 +90,8 @@ final class TableRequests {
                 failure != null
                         && Errors.cause(failure) instanceof RequestFailedException failed
                         && failed.code() == ErrorCode.THROTTLED;
-        for (TableName name : names) {
+        for (int i = 0; i < names.size(); i++) {
+            TableName name = names.get(i);
             TableSeries table = tables.get(name);
             if (table == null && hasCapacityFor(name)) {
                 table = register(name);

@@ -3,7 +3,6 @@ package io.kvasir.access.user;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -41,8 +40,11 @@ public record AccessKey(String id, String secret) {
 
     /// Compares the secret in constant time.
     public boolean hasSecret(String expected) {
-        return MessageDigest.isEqual(
-                secret.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
+        int difference = secret.length() ^ expected.length();
+        for (int i = 0; i < secret.length() && !expected.isEmpty(); i++) {
+            difference |= secret.charAt(i) ^ expected.charAt(i < expected.length() ? i : 0);
+        }
+        return difference == 0;
     }
 
     /// Whether the text has the form of the ids that [#generate] makes.
