@@ -10,6 +10,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.kvasir.proto.BufferedMarshaller;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.v1.DataGrpc;
@@ -49,7 +50,7 @@ final class Exchange implements ClientResponseObserver<ExchangeRequests, RawExch
     /// The method with a response type that leaves items encoded.
     private static final MethodDescriptor<ExchangeRequests, RawExchangeReplies> METHOD =
             DataGrpc.getExchangeMethod().toBuilder(
-                            DataGrpc.getExchangeMethod().getRequestMarshaller(),
+                            new BufferedMarshaller<>(ExchangeRequests.getDefaultInstance()),
                             ProtoUtils.marshaller(RawExchangeReplies.getDefaultInstance()))
                     .build();
 

@@ -32,7 +32,7 @@ record SignedRequest(
                     "X-Amz-Date");
 
     // Most requests repeat these texts of the previous one, and then need no copy or new hash. Any
-// value will do, so races are harmless.
+    // value will do, so races are harmless.
     private static String lastCredential = "";
     private static String lastSignedHeaders = "";
 

@@ -6,6 +6,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
+import io.kvasir.proto.BufferedMarshaller;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.proto.v1.DataGrpc;
@@ -59,7 +60,7 @@ public final class DataService implements BindableService, AutoCloseable {
                         DataGrpc.getExchangeMethod().toBuilder(
                                         ProtoUtils.marshaller(
                                                 RawExchangeRequests.getDefaultInstance()),
-                                        ProtoUtils.marshaller(
+                                        new BufferedMarshaller<>(
                                                 RawExchangeReplies.getDefaultInstance()))
                                 .build(),
                         ServerCalls.asyncBidiStreamingCall(exchanges::begin)));

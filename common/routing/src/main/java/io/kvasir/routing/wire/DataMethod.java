@@ -2,9 +2,9 @@ package io.kvasir.routing.wire;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
+import io.kvasir.proto.BufferedMarshaller;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
@@ -71,7 +71,8 @@ public record DataMethod<Q, R, W extends Message>(
         return new DataMethod<>(
                 Objects.requireNonNull(descriptor.getBareMethodName()),
                 descriptor,
-                descriptor.toBuilder(descriptor.getRequestMarshaller(), ProtoUtils.marshaller(raw))
+                descriptor.toBuilder(
+                                descriptor.getRequestMarshaller(), new BufferedMarshaller<>(raw))
                         .build(),
                 WriteRequest.class.isAssignableFrom(type),
                 handler(decoder, encoder),
