@@ -8,6 +8,7 @@ import io.kvasir.cli.cluster.ClusterCommand;
 import io.kvasir.cli.cluster.OperationsCommand;
 import io.kvasir.cli.cluster.PartitionCommand;
 import io.kvasir.cli.cluster.PartitionsCommand;
+import io.kvasir.cli.cluster.TopCommand;
 import io.kvasir.cli.context.ContextCommand;
 import io.kvasir.cli.dev.DevCommand;
 import io.kvasir.cli.item.ItemCommand;
@@ -90,6 +91,7 @@ public final class Kvasir {
         COMMANDS.put("context", ContextCommand.class);
         COMMANDS.put("certificates", CertificatesCommand.class);
         COMMANDS.put("cluster", ClusterCommand.class);
+        COMMANDS.put("top", TopCommand.class);
         COMMANDS.put("partitions", PartitionsCommand.class);
         COMMANDS.put("partition", PartitionCommand.class);
         COMMANDS.put("operations", OperationsCommand.class);

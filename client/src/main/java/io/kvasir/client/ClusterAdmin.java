@@ -23,6 +23,7 @@ import io.kvasir.proto.v1.ConfirmArchiveRequest;
 import io.kvasir.proto.v1.DescribeBackupSetupRequest;
 import io.kvasir.proto.v1.DescribeClusterRequest;
 import io.kvasir.proto.v1.DescribeClusterResponse;
+import io.kvasir.proto.v1.DescribeLoadRequest;
 import io.kvasir.proto.v1.DescribeZonesRequest;
 import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.FinalizeUpgradeRequest;
@@ -36,6 +37,8 @@ import io.kvasir.proto.v1.ListHotKeysResponse;
 import io.kvasir.proto.v1.ListOperationsRequest;
 import io.kvasir.proto.v1.ListSettingsRequest;
 import io.kvasir.proto.v1.ListSettingsResponse;
+import io.kvasir.proto.v1.LoadGrpc;
+import io.kvasir.proto.v1.LoadReport;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.MergePartitionsRequest;
 import io.kvasir.proto.v1.MovePartitionRequest;
@@ -144,6 +147,13 @@ public final class ClusterAdmin {
         return calls.call(
                 TablesGrpc.getListHotKeysMethod(),
                 ListHotKeysRequest.newBuilder().setTable(table).setIndex(index.orElse("")).build());
+    }
+
+    /// Counts the item requests of the whole cluster by user, client address, table, index,
+    /// operation or key prefix. It blocks for the request's duration, 2 seconds by default, so the
+    /// client's timeout must be at least 2 seconds longer.
+    public LoadReport load(DescribeLoadRequest request) {
+        return calls.call(LoadGrpc.getDescribeLoadMethod(), request);
     }
 
     /// Sends the current state of some items to a global index again. This is safe beside

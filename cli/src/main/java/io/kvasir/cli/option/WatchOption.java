@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /// The `--watch` option, which refreshes a command's output until it is stopped.
 public final class WatchOption {
     /// ANSI codes that move the cursor home and clear the screen.
-    private static final String CLEARED = "\033[H\033[2J";
+    public static final String CLEARED = "\033[H\033[2J";
 
     private static final double SECONDS_MIN = 0.1;
     private static final double MILLIS_PER_SECOND = 1000;

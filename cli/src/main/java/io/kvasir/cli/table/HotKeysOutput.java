@@ -3,6 +3,7 @@ package io.kvasir.cli.table;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.option.Output;
+import io.kvasir.cli.terminal.Invisible;
 import io.kvasir.cli.terminal.TextTable;
 import io.kvasir.model.Plural;
 import io.kvasir.proto.ItemCodec;
@@ -15,16 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// The text and JSON forms of hot keys. Whoever can read a table chooses its hot keys, so both
 /// escape every character that a terminal would interpret.
 final class HotKeysOutput {
-    /// Control and format characters, and line and paragraph separators.
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
-
     private HotKeysOutput() {}
 
     /// @param columns the screen's width; 0 for no limit
@@ -67,11 +62,12 @@ final class HotKeysOutput {
                 Long.toString(key.getRequests()),
                 String.format(Locale.ROOT, "%.1f%%", 100.0 * key.getRequests() / total),
                 kind,
-                escaped(JsonItems.write(ItemCodec.fromWire(key.getKey()), JsonFormat.PLAIN)));
+                Invisible.escaped(
+                        JsonItems.write(ItemCodec.fromWire(key.getKey()), JsonFormat.PLAIN)));
     }
 
     static String json(ListHotKeysResponse keys, Output output) {
-        return escaped(
+        return Invisible.escaped(
                 Json.object()
                         .put("mode", ThroughputCodec.fromWire(keys.getMode()))
                         .put("windowMs", keys.getWindowMs())
@@ -90,17 +86,5 @@ final class HotKeysOutput {
                 .put("requests", ranking.getRequests())
                 .put("partitionKeys", Json.array(ranking.getPartitionKeysList(), hotKey))
                 .put("items", Json.array(ranking.getItemsList(), hotKey));
-    }
-
-    /// In JSON on one line, such characters occur only within strings, so the value is unchanged.
-    private static String escaped(String json) {
-        return INVISIBLE
-                .matcher(json)
-                .replaceAll(match ->
-                        Matcher.quoteReplacement(
-                                match.group()
-                                        .chars()
-                                        .mapToObj("\\u%04X"::formatted)
-                                        .collect(Collectors.joining())));
     }
 }

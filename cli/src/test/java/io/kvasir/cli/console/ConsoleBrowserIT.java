@@ -19,6 +19,7 @@ import io.kvasir.model.key.KeyType;
 import io.kvasir.runtime.diagnostics.ProcessRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
                 restoreBackup();
                 viewTraffic();
                 joinSlowRequests();
+                findTenantAndScanner();
                 viewBulkJob();
                 changeTable();
                 new EditsAndQueries(browser, client).run();
@@ -275,7 +277,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
     private void viewCauses() throws Exception {
         go("activity");
         seeUnderLoad("#latency", ".*PutItem\\s[0-9.]+/s\\s[0-9.]+ m?s.*");
-        seeUnderLoad("#slow", ".*Orders\\s+PutItem\\srouter-1\\sp\\d+\\snode-\\d.*");
+        seeUnderLoad("#slow", ".*Orders\\s+PutItem\\s+anonymous\\s+router-1\\sp\\d+\\snode-\\d.*");
         assertThat(text("#slow")).doesNotContain("onerror", "xxx", "kvasir.jobs");
         see("#events", "election");
         requireReadable("activity");
@@ -287,6 +289,34 @@ class ConsoleBrowserIT extends ConsoleDriver {
                 assertThat(text(".charts").replace("\n", ""))
                         .matches(".*Busy \\d+%.*Disk sync \\d.*Partitions \\d.*"));
         requireReadable("node");
+    }
+
+    private void findTenantAndScanner() throws Exception {
+        try (var _ = new TenantLoad(client, () -> {}, HOSTILE)) {
+            // The cluster has no TLS, so only the page can send requests as a user.
+            browser.evaluate(
+                    "import('/console/api.js').then(({ call }) => { window.scans = setInterval(() => call('Scan', { table: 'Tenants' }), 500); })");
+            go("load");
+            eventually(() ->
+                    assertThat(text("#load"))
+                            .containsPattern("anonymous\\s+Tenants\\s+GetItem")
+                            .containsPattern("admin\\s+Tenants\\s+Scan"));
+            requireReadable("load");
+            for (String dimension : List.of("TABLE", "OPERATION", "KEY_PREFIX")) {
+                click("[value=BY_" + dimension + "]");
+            }
+            see("main", "name a table");
+            enter("[name=table]", TenantLoad.TABLE);
+            press("Show");
+            eventually(() ->
+                    assertThat(text("#load"))
+                            .matches("(?s)anonymous\\s+acme#\\*\\s.*")
+                            .contains(HOSTILE));
+            requireReadable("load-keys");
+            browser.evaluate("clearInterval(scans)");
+            go("tables");
+        }
+        client.deleteTable(TenantLoad.TABLE);
     }
 
     /// The three entries of one slow write, and three that belong to no other entry.

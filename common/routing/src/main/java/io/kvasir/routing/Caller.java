@@ -1,5 +1,6 @@
 package io.kvasir.routing;
 
+import com.google.common.base.Ascii;
 import io.grpc.Deadline;
 import io.kvasir.routing.limit.Allowance;
 import java.util.function.BooleanSupplier;
@@ -21,6 +22,8 @@ public record Caller(
         BooleanSupplier isGone,
         String tableId,
         Allowance allowance) {
+    private static final int USER_CHARS_MAX = 128;
+
     public Caller(
             String principal,
             String operation,
@@ -56,6 +59,13 @@ public record Caller(
 
     public Caller withAllowance(Allowance other) {
         return new Caller(principal, operation, deadline, guard, isGone, tableId, other);
+    }
+
+    /// The user's name or, on a router without users, the access key id that the client claims. A
+    /// client chooses that, so it is shortened.
+    public String user() {
+        String name = guard.userName();
+        return name.isEmpty() ? Ascii.truncate(principal, USER_CHARS_MAX, "") : name;
     }
 
     /// For logs.

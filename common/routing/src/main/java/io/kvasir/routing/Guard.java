@@ -19,6 +19,16 @@ public interface Guard {
     /// @throws io.kvasir.model.error.RequestFailedException if the statement is denied
     Table authorize(Statement statement, TableName name, Supplier<Table> lookup);
 
+    /// The caller's name; empty if it is not a known user.
+    default String userName() {
+        return "";
+    }
+
+    /// The client's IP address; empty if it is unknown.
+    default String address() {
+        return "";
+    }
+
     /// Returns the guard for a part of this request that has an outcome of its own, such as a
     /// statement of a batch.
     default Guard part() {
@@ -29,4 +39,12 @@ public interface Guard {
     ///
     /// @param outcome [#DONE], or the name of the error
     default void end(String outcome) {}
+
+    /// A guard like [#NONE] that knows the client's address.
+    record Open(String address) implements Guard {
+        @Override
+        public Table authorize(Statement statement, TableName name, Supplier<Table> lookup) {
+            return lookup.get();
+        }
+    }
 }

@@ -17,6 +17,7 @@ import io.kvasir.proto.v1.BackupsGrpc;
 import io.kvasir.proto.v1.BulkOperationsGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.GroupsGrpc;
+import io.kvasir.proto.v1.LoadGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.runtime.http.Page;
@@ -51,6 +52,7 @@ final class DataCalls {
                     DataGrpc.getExecuteStatementMethod(),
                     TablesGrpc.getCreateTableMethod(),
                     TablesGrpc.getListHotKeysMethod(),
+                    LoadGrpc.getDescribeLoadMethod(),
                     BackupsGrpc.getCreateBackupMethod(),
                     BackupsGrpc.getRestoreTableMethod());
 

@@ -10,6 +10,7 @@ import io.kvasir.proto.v1.HealthReport;
 import io.kvasir.proto.v1.ListBackupsResponse;
 import io.kvasir.proto.v1.ListBulkOperationsResponse;
 import io.kvasir.proto.v1.ListRecoverableTablesResponse;
+import io.kvasir.proto.v1.LoadReport;
 import io.kvasir.proto.v1.ScheduleStatus;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +146,8 @@ record Redactor(TableFilter filter) {
                             .addAllOperations(
                                     shown(list.getOperationsList(), each -> each.getTable()))
                             .build();
+            case LoadReport load when load.getTable().isEmpty() || !filter.shows(load.getTable()) ->
+                    throw new RequestFailedException(ErrorCode.PERMISSION_DENIED, NEEDS_ALL_TABLES);
             case ScheduleStatus _ ->
                     throw new RequestFailedException(ErrorCode.PERMISSION_DENIED, NEEDS_ALL_TABLES);
             default -> response;

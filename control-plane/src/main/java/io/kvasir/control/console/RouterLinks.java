@@ -26,9 +26,11 @@ import io.kvasir.proto.internal.v1.ConsoleHealthGrpc;
 import io.kvasir.proto.internal.v1.ConsoleResult;
 import io.kvasir.proto.internal.v1.GetLevelRequest;
 import io.kvasir.proto.internal.v1.GetLevelResponse;
+import io.kvasir.proto.internal.v1.LoadSamples;
 import io.kvasir.proto.internal.v1.RouterLinkGrpc;
 import io.kvasir.proto.internal.v1.RouterMessage;
 import io.kvasir.proto.internal.v1.RouterReport;
+import io.kvasir.proto.internal.v1.SampleLoadRequest;
 import io.kvasir.proto.internal.v1.SelfCheck;
 import io.kvasir.proto.v1.HealthProblem;
 import io.kvasir.proto.v1.HealthReport;
@@ -124,6 +126,17 @@ public final class RouterLinks
                         .reduce(clusterLevel.get().value(), Math::min);
         reply.onNext(GetLevelResponse.newBuilder().setLevel(level).build());
         reply.onCompleted();
+    }
+
+    @Override
+    public void sampleRouters(SampleLoadRequest request, StreamObserver<LoadSamples> reply) {
+        ((ServerCallStreamObserver<LoadSamples>) reply).setOnCancelHandler(() -> {});
+        var _ =
+                RouterSamples.collect(request, reporting().toList())
+                        .thenAccept(samples -> {
+                            reply.onNext(samples);
+                            reply.onCompleted();
+                        });
     }
 
     public List<CheckedServer> routers() {
@@ -272,7 +285,7 @@ public final class RouterLinks
         links.forEach(Link::end);
     }
 
-    private final class Link implements StreamObserver<RouterMessage> {
+    private final class Link implements StreamObserver<RouterMessage>, RouterSamples.Router {
         private final long id = ids.incrementAndGet();
         private final StreamObserver<ConsoleCall> stream;
         private final String host;
@@ -299,6 +312,21 @@ public final class RouterLinks
                     .setGrpcAddress(WILDCARD.matcher(server.getGrpcAddress()).replaceFirst(from))
                     .setAdminAddress(WILDCARD.matcher(server.getAdminAddress()).replaceFirst(from));
             return shown.build();
+        }
+
+        @Override
+        public String name() {
+            return report.getServer().getId();
+        }
+
+        @Override
+        public CompletableFuture<ConsoleResult> call(ConsoleCall.Builder call, Duration timeout) {
+            if (silentNanos() >= SILENT_NANOS) {
+                return CompletableFuture.completedFuture(unknown());
+            }
+            return send(call.setId(ids.incrementAndGet()).build())
+                    .completeOnTimeout(unknown(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((_, _) -> pending.remove(call.getId()));
         }
 
         synchronized CompletableFuture<ConsoleResult> send(ConsoleCall call) {

@@ -1,7 +1,7 @@
 /* What explains slowness: latency by operation, slow requests and events, for the cluster or one node. */
 import { get } from './api.js';
 import { card, figure, grid, h, nodeLink, pill } from './dom.js';
-import { clock, millis, rate, words } from './format.js';
+import { clock, millis, rate, visible, words } from './format.js';
 import { summary } from './operations.js';
 import { joinSlowRequests } from './slow.js';
 import { isShown, systemSwitch } from './system.js';
@@ -22,6 +22,7 @@ const SLOW = [
   ['Time', (each) => clock(each.at)],
   ['Table', (each) => h('p', {}, each.tables.join(', ') || '–')],
   ['Operation', (each) => each.operation],
+  ['User', (each) => h('span', { class: 'value' }, visible(each.user || '–'))],
   ['Router', (each) => each.router ?? '–'],
   ['Partition', (each) => each.partition || '–'],
   ['Node', (each) => nodeLink(each.node) || '–'],

@@ -6,6 +6,7 @@ import { backupsPage } from './backups.js';
 import { byId, dark, dismissDialogs, fill, h, link, nodeLink, tell, tone } from './dom.js';
 import { clock, millis, percent, words } from './format.js';
 import { itemsPage } from './items.js';
+import { loadPage } from './load.js';
 import { nodePage } from './node.js';
 import { operationsPage } from './operations.js';
 import { overviewPage } from './overview.js';
@@ -20,6 +21,7 @@ const P99_MS_MAX = 1000;
 const CPU_MAX = 0.9;
 const PAGES = new Map([
   ['activity', ['Activity', activityPage]],
+  ['load', ['Load', loadPage]],
   ['tables', ['Tables', tablesPage]],
   ['partiql', ['PartiQL', partiqlPage]],
   ['backups', ['Backups', backupsPage]],

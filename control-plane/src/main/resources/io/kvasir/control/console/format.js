@@ -60,3 +60,8 @@ export function reworded(text) {
 export function words(constant) {
   return constant.replace(/^(STREAM|INDEX|EXPIRY)_/, '').replaceAll('_', ' ').toLowerCase();
 }
+
+/* Clients choose keys and some names. A control or format character could hide or reorder the text around it. */
+export function visible(text) {
+  return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => `\\u{${found.codePointAt(0).toString(16)}}`);
+}

@@ -10,7 +10,7 @@ const CLOCK_SKEW_MS = 500;
 const ROUNDING_MS = 2;
 const LOGGING_MS = 50;
 
-/* Returns one row for each request: {at, totalMs, router, tables, operation, partition, node, stages}. */
+/* Returns one row for each request: {at, totalMs, router, user, tables, operation, partition, node, stages}. */
 export function joinSlowRequests(ofRouters, ofNodes) {
   const entries = ofRouters.map((each) => entry(each, each.server));
   const requests = entries.filter((each) => !each.node);
@@ -23,11 +23,11 @@ export function joinSlowRequests(ofRouters, ofNodes) {
   return [...requests, ...withoutRequest, ...alone].map(joined);
 }
 
-function entry({ atMs, totalMs, table, operation, partition, node, stages }, router) {
+function entry({ atMs, totalMs, user, table, operation, partition, node, stages }, router) {
   const times = Object.fromEntries(Object.entries(stages).map(([stage, ms]) => [stage, Number(ms)]));
   // The disk sync of a write is a part of its replication.
   if ('write_queue' in times) times.replication -= times.disk;
-  return { at: Number(atMs), totalMs: Number(totalMs), router, tables: table.split(',').map(tableOf), operation, partition, node, stages: times, parts: [] };
+  return { at: Number(atMs), totalMs: Number(totalMs), router, user, tables: table.split(',').map(tableOf), operation, partition, node, stages: times, parts: [] };
 }
 
 const isRead = (each) => each.operation === 'read' || 'disk_queue' in each.stages;

@@ -135,7 +135,12 @@ public final class RequestGuard implements Guard {
         return accessKeyId;
     }
 
-    /// Empty if the caller is not a known user.
+    @Override
+    public String address() {
+        return origin.peer().address();
+    }
+
+    @Override
     public String userName() {
         return user.isPresent() ? user.get().name() : "";
     }

@@ -17,6 +17,7 @@ import io.kvasir.router.grpc.DataService;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
 import io.kvasir.router.grpc.GroupsService;
 import io.kvasir.router.grpc.LinkedRegionsService;
+import io.kvasir.router.grpc.LoadService;
 import io.kvasir.router.grpc.MachinesProxy;
 import io.kvasir.router.grpc.MaintenanceProxy;
 import io.kvasir.router.grpc.ResponseAccounting;
@@ -83,6 +84,7 @@ final class GrpcApi {
                         new ConfigurationService(shared.editor(), dispatcher),
                         new MachinesProxy(core, dispatcher),
                         new LinkedRegionsService(linker, dispatcher),
+                        load(shared, dispatcher, console),
                         new ClusterProxy(core, dispatcher));
         var ofJobs = shared.jobs().grpc(dispatcher, shared.operations(), shared.encryption());
         Stream<BindableService> guarded =
@@ -117,6 +119,14 @@ final class GrpcApi {
                 // jitter adds at most a tenth to that age, so the new call gets a new connection.
                 config.grpcConnectionAge().multipliedBy(6).dividedBy(5),
                 System::nanoTime);
+    }
+
+    private static LoadService load(
+            RouterServices shared, CallDispatcher dispatcher, ConsoleLink console) {
+        LoadService load =
+                new LoadService(shared.config().name(), shared.load(), shared.core(), dispatcher);
+        console.offer(load.forOtherRouters());
+        return load;
     }
 
     private static TablesProxy tablesProxy(RouterServices shared, CallDispatcher dispatcher) {

@@ -22,6 +22,7 @@ import io.kvasir.router.limit.FairWindows;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.ResponseBudget;
 import io.kvasir.router.limit.UnsentResponses;
+import io.kvasir.router.load.LoadMeter;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.RoutingConfig;
 import io.kvasir.routing.RoutingCore;
@@ -149,6 +150,7 @@ public final class Router implements AutoCloseable {
                         bodies,
                         unsent,
                         metrics,
+                        new LoadMeter(core.tables()::cached),
                         threads,
                         jobs,
                         access,

@@ -12,8 +12,10 @@ import io.kvasir.router.dynamodb.operation.ArnScope;
 import io.kvasir.router.dynamodb.operation.TableEncryption;
 import io.kvasir.router.grpc.AccessInterceptor;
 import io.kvasir.router.grpc.ErrorStatusAdapter;
+import io.kvasir.router.grpc.OpenAccess;
 import io.kvasir.router.limit.RequestLimit;
 import io.kvasir.router.limit.UnsentResponses;
+import io.kvasir.router.load.LoadMeter;
 import io.kvasir.router.metrics.RouterMetrics;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.RoutingCore;
@@ -39,6 +41,7 @@ record RouterServices(
         MemoryLimit bodies,
         UnsentResponses unsent,
         RouterMetrics metrics,
+        LoadMeter load,
         ExecutorService threads,
         JobServices jobs,
         Optional<AccessControl> access,
@@ -62,7 +65,7 @@ record RouterServices(
     }
 
     DataPlane served(DataPlane cached) {
-        return metrics.measuring(AccessSetup.guarded(config, cached));
+        return metrics.measuring(load.metering(AccessSetup.guarded(config, cached)));
     }
 
     ApiOperations operations() {
@@ -86,6 +89,6 @@ record RouterServices(
     BindableService served(BindableService service) {
         return ErrorStatusAdapter.of(
                 access.map(control -> new AccessInterceptor(control, metrics).guard(service))
-                        .orElse(service));
+                        .orElseGet(() -> OpenAccess.guard(service)));
     }
 }

@@ -218,6 +218,8 @@ public final class DynamoDbEndpoint implements HttpHandler {
             operation.constraints().accept(input);
             if (access.isPresent()) {
                 guard = guard(access.get(), request, operation, principal, input);
+            } else {
+                guard = new Guard.Open(request.peer().address());
             }
             Call call =
                     new Call(

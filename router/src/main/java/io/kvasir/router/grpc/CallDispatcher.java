@@ -186,6 +186,8 @@ public final class CallDispatcher {
                 RequestGuard authenticated = guards.apply(operation);
                 principal = authenticated.accessKeyId();
                 guard = authenticated;
+            } else {
+                guard = OpenAccess.GUARD.get(call);
             }
             return work.start(
                     new Caller(

@@ -10,7 +10,6 @@ import io.kvasir.proto.Errors;
 import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.MapUpdate;
 import io.kvasir.proto.v1.WatchMapRequest;
-import io.kvasir.router.access.RequestGuard;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.map.ClusterMap;
@@ -61,7 +60,7 @@ public final class ClusterProxy implements BindableService {
     }
 
     private static String name(Caller caller) {
-        return caller.guard() instanceof RequestGuard guard ? guard.userName() : "";
+        return caller.guard().userName();
     }
 
     private void watchMap(WatchMapRequest request, StreamObserver<MapUpdate> observer) {

@@ -17,12 +17,14 @@ import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.DataGrpc;
+import io.kvasir.proto.v1.DescribeLoadRequest;
 import io.kvasir.proto.v1.DescribeRecoveryRequest;
 import io.kvasir.proto.v1.DescribeRestoreRequest;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.LinkedRegionsGrpc;
 import io.kvasir.proto.v1.ListChangedRequest;
 import io.kvasir.proto.v1.ListReplicasRequest;
+import io.kvasir.proto.v1.LoadGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -44,6 +46,7 @@ import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.ReplicaAccess;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
+import io.kvasir.router.load.LoadQuery;
 import io.kvasir.routing.wire.DataMethods;
 import io.kvasir.streams.group.GroupName;
 import java.util.ArrayList;
@@ -96,6 +99,7 @@ final class MethodRules {
         addLinkedRegions();
         addCluster();
         addOperations();
+        add(LoadGrpc.getDescribeLoadMethod(), Check.ONCE, MethodRules::describeLoad);
         addConfigChange(ConfigurationGrpc.getPutUsersMethod());
         addConfigChange(ConfigurationGrpc.getChangeSettingsMethod());
         addConfigChange(BackupAdminGrpc.getChangeBackupSetupMethod());
@@ -473,6 +477,17 @@ final class MethodRules {
         String action = request.getIndex().isEmpty() ? "GetItem" : "Query";
         return Permission.dynamoDb(action, index(request.getTable(), request.getIndex()))
                 .onAllData();
+    }
+
+    /// The names of users and tables are diagnostics, as in a server's log. Prefixes are keys.
+    private static List<Permission> describeLoad(DescribeLoadRequest request) {
+        Permission diagnostics = Permission.kvasir("GetDiagnostics", Resource.ACCOUNT);
+        return LoadQuery.of(request).hasKeys()
+                ? List.of(
+                        diagnostics,
+                        Permission.kvasir(
+                                "ListHotKeys", index(request.getTable(), request.getIndex())))
+                : List.of(diagnostics);
     }
 
     private static List<Permission> records(String table) {

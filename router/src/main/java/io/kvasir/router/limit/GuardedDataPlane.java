@@ -53,6 +53,7 @@ record GuardedDataPlane(
                                                     .limit(3)
                                                     .collect(Collectors.joining(",")))
                                     .setOperation(caller.operation())
+                                    .setUser(caller.user())
                                     .putStages(
                                             "router_queue",
                                             SlowRequests.millis(Math.min(nanos, queuedNanos)))

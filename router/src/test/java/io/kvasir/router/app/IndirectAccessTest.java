@@ -141,6 +141,8 @@ class IndirectAccessTest {
     @CsvSource({
         "ListHotKeys, @T, true",
         "ListHotKeys, @T index:'by-text', true",
+        "DescribeLoad, @T by:BY_KEY_PREFIX duration_ms:100, true",
+        "DescribeLoad, @T index:'by-text' by:BY_KEY_PREFIX duration_ms:100, true",
         "WatchMap, '', false",
         "ListChanged, @T, true",
         "CheckReplicas, @T, true",

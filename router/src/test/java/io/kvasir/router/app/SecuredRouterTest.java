@@ -50,6 +50,7 @@ import io.kvasir.proto.v1.Diagnostics;
 import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.GroupsGrpc;
 import io.kvasir.proto.v1.LinkedRegionsGrpc;
+import io.kvasir.proto.v1.LoadGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -168,6 +169,7 @@ class SecuredRouterTest {
             CheckHealth | kvasir:DescribeCluster | |
             DescribeZones | kvasir:DescribeCluster | |
             GetDiagnostics | kvasir:GetDiagnostics | |
+            DescribeLoad | kvasir:GetDiagnostics | | duration_ms:100
             RecoverCluster | kvasir:RecoverCluster | |
             RecoverPartitions | kvasir:RecoverPartitions | |
             ScrubPartitions | kvasir:ScrubPartitions | |
@@ -235,6 +237,7 @@ class SecuredRouterTest {
             Stream.of(
                             DataGrpc.getServiceDescriptor(),
                             CacheGrpc.getServiceDescriptor(),
+                            LoadGrpc.getServiceDescriptor(),
                             ChangesGrpc.getServiceDescriptor(),
                             GroupsGrpc.getServiceDescriptor(),
                             BackupsGrpc.getServiceDescriptor(),

@@ -15,6 +15,7 @@ public final class AdminMethods {
                     "kvasir.v1.Tables/ListHotKeys",
                     "kvasir.v1.Cluster/DescribeCluster",
                     "kvasir.v1.Cluster/ListOperations",
+                    "kvasir.v1.Load/DescribeLoad",
                     "kvasir.v1.Machines/ListMachines",
                     "kvasir.v1.Maintenance/CheckHealth",
                     "kvasir.v1.Maintenance/GetDiagnostics",

@@ -64,7 +64,7 @@ public final class SlowRequests {
         details.accept(entry);
         keep(entry.build());
         LOG.info(
-                "slow request: table={} operation={} partition={} node={} total_ms={} {} skipped={}",
+                "slow request: table={} operation={} partition={} node={} total_ms={} {} skipped={}{}",
                 entry.getTable(),
                 entry.getOperation(),
                 entry.getPartition(),
@@ -73,7 +73,8 @@ public final class SlowRequests {
                 entry.getStagesMap().entrySet().stream()
                         .map(stage -> stage.getKey() + "_ms=" + stage.getValue())
                         .collect(Collectors.joining(" ")),
-                skippedBefore);
+                skippedBefore,
+                entry.getUser().isEmpty() ? "" : " user=" + entry.getUser());
     }
 
     public static long millis(long nanos) {
