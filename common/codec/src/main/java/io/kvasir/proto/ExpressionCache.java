@@ -12,14 +12,13 @@ import io.kvasir.model.expression.UpdateExpression;
 public final class ExpressionCache {
     private static final int TEXTS_MAX = 1024;
 
-    private final TextCache<ConditionExpression> conditions = new TextCache<>(TEXTS_MAX);
-    private final TextCache<ConditionExpression> filters = new TextCache<>(TEXTS_MAX);
-    private final TextCache<ConditionExpression> searches = new TextCache<>(TEXTS_MAX);
-    private final TextCache<KeyConditionExpression> keyConditions = new TextCache<>(TEXTS_MAX);
-    private final TextCache<ProjectionExpression> projections = new TextCache<>(TEXTS_MAX);
-    private final TextCache<UpdateExpression> updates = new TextCache<>(TEXTS_MAX);
+    private final TextCache<ConditionExpression> conditions;
+    private final TextCache<ConditionExpression> filters;
+    private final TextCache<ConditionExpression> searches;
+    private final TextCache<KeyConditionExpression> keyConditions;
+    private final TextCache<ProjectionExpression> projections;
+    private final TextCache<UpdateExpression> updates;
 
-    private final Grammar grammar;
     private final ExpressionCache translated;
 
     /// Creates a cache of expression parameters.
@@ -28,9 +27,19 @@ public final class ExpressionCache {
     }
 
     private ExpressionCache(Grammar grammar) {
-        this.grammar = grammar;
+        this.conditions = conditions(ExpressionKind.CONDITION, grammar);
+        this.filters = conditions(ExpressionKind.FILTER, grammar);
+        this.searches = conditions(ExpressionKind.SEARCH_CONDITION, grammar);
+        this.keyConditions = new TextCache<>(TEXTS_MAX, KeyConditionExpression::parse);
+        this.projections =
+                new TextCache<>(TEXTS_MAX, text -> ProjectionExpression.parse(text, grammar));
+        this.updates = new TextCache<>(TEXTS_MAX, text -> UpdateExpression.parse(text, grammar));
         this.translated =
                 grammar == Grammar.TRANSLATED ? this : new ExpressionCache(Grammar.TRANSLATED);
+    }
+
+    private static TextCache<ConditionExpression> conditions(ExpressionKind kind, Grammar grammar) {
+        return new TextCache<>(TEXTS_MAX, text -> ConditionExpression.parse(kind, text, grammar));
     }
 
     /// Returns the part of this cache that accepts the given grammar.
@@ -47,21 +56,21 @@ public final class ExpressionCache {
                     case SEARCH_CONDITION -> searches;
                     default -> conditions;
                 };
-        return cache.get(text, source -> ConditionExpression.parse(kind, source, grammar));
+        return cache.get(text);
     }
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public KeyConditionExpression keyCondition(String text) {
-        return keyConditions.get(text, KeyConditionExpression::parse);
+        return keyConditions.get(text);
     }
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public ProjectionExpression projection(String text) {
-        return projections.get(text, source -> ProjectionExpression.parse(source, grammar));
+        return projections.get(text);
     }
 
     /// @throws io.kvasir.model.error.InvalidArgumentException if the expression is invalid
     public UpdateExpression update(String text) {
-        return updates.get(text, source -> UpdateExpression.parse(source, grammar));
+        return updates.get(text);
     }
 }

@@ -80,7 +80,7 @@ public final class Fingerprint {
 
     private static long item(ByteString item) {
         try {
-            return elements(ValueType.M, ItemReader.of(BackingArray.of(item)));
+            return elements(ValueType.M, BackingArray.reader(item));
         } catch (InvalidProtocolBufferException e) {
             throw new InvalidArgumentException("malformed item in a put: " + e.getMessage());
         }

@@ -44,7 +44,7 @@ public final class ItemCodec {
     ///   or has duplicates
     public static Item fromWire(io.kvasir.proto.v1.Item wire) {
         return OpaqueItems.isOpaque(wire)
-                ? fromBytes(wire.toByteString())
+                ? decode(Bytes.ofOwned(wire.toByteArray()))
                 : new Item(fromWire(wire.getAttributesMap()));
     }
 

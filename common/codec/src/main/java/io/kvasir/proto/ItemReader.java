@@ -75,7 +75,11 @@ public final class ItemReader {
 
     /// Returns a cursor before the first attribute of an encoded kvasir.v1.Item.
     public static ItemReader of(Bytes item) {
-        return new ItemReader(item.array(), 0, item.length(), ValueType.M, 1);
+        return of(item.array(), 0, item.length());
+    }
+
+    static ItemReader of(byte[] bytes, int from, int to) {
+        return new ItemReader(bytes, from, to, ValueType.M, 1);
     }
 
     /// Returns a cursor at an encoded kvasir.v1.AttributeValue.

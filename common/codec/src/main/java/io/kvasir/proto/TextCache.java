@@ -11,14 +11,16 @@ final class TextCache<V> {
     private static final int TEXT_LENGTH_MAX = 1024;
 
     private final int generationMax;
+    private final Function<String, V> make;
     private volatile ConcurrentHashMap<String, V> young = new ConcurrentHashMap<>();
     private volatile ConcurrentHashMap<String, V> old = new ConcurrentHashMap<>();
 
-    TextCache(int generationMax) {
+    TextCache(int generationMax, Function<String, V> make) {
+        this.make = make;
         this.generationMax = generationMax;
     }
 
-    V get(String text, Function<String, V> make) {
+    V get(String text) {
         @Nullable V known = young.get(text);
         if (known != null) {
             return known;

@@ -5,8 +5,9 @@ import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Condition;
 import io.kvasir.model.expression.partiql.Statement;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.ItemOrder;
+import io.kvasir.proto.BackingArray;
+import io.kvasir.proto.EncodedSize;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetReply;
 import io.kvasir.routing.request.Page;
@@ -24,7 +25,7 @@ import java.util.Set;
 /// @param fetchUnits the part of the consumed units for items that a local index read fetched from
 ///   the table
 public record SelectReply(
-        List<Item> items,
+        List<EncodedItem> items,
         Optional<SelectCursor> next,
         Optional<Item> lastEvaluatedKey,
         ReplyInfo info,
@@ -39,7 +40,7 @@ public record SelectReply(
         private final Statement.Select select;
         private final Optional<Set<String>> projected;
         private final int limit;
-        private final List<Item> items = new ArrayList<>();
+        private final List<EncodedItem> items = new ArrayList<>();
         private Optional<Item> lastKey = Optional.empty();
         private ReplyInfo info = ReplyInfo.NONE;
         private int evaluated;
@@ -93,16 +94,19 @@ public record SelectReply(
             info = info.and(reply.info());
             if (reply.item().isPresent()) {
                 evaluated++;
-                bytes += ItemSize.of(reply.item().get().item());
+                bytes += EncodedSize.of(BackingArray.of(reply.item().get().bytes()));
                 lastKey = Optional.of(key);
                 add(reply.item().get(), filter);
             }
         }
 
         private void add(EncodedItem encoded, Optional<Condition> filter) {
-            Item item = encoded.item();
-            if (filter.isEmpty() || new BoundCondition(filter.get(), List.of()).test(entry(item))) {
-                items.add(select.project(item));
+            if (filter.isEmpty()
+                    || new BoundCondition(filter.get(), List.of()).test(entry(encoded.item()))) {
+                items.add(
+                        select.columns().isEmpty()
+                                ? encoded
+                                : EncodedItem.of(select.project(encoded.item())));
             }
         }
 

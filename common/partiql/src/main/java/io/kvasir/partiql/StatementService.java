@@ -130,7 +130,7 @@ public final class StatementService implements Statements {
                         DataRequests.read(request.getOptions()),
                         caller);
         ExecuteStatementResponse.Builder reply = ExecuteStatementResponse.newBuilder();
-        found.items().forEach(item -> reply.addItems(ItemCodec.toWire(item)));
+        found.items().forEach(item -> reply.addItems(DataReplies.plainItem(item)));
         found.next().ifPresent(next -> reply.setNextToken(next.token(fingerprint)));
         reply.setInfo(DataReplies.info(found.info()));
         return reply.build();

@@ -63,7 +63,8 @@ class LockedSelectTest {
         request.getStatementBuilder().setText("SELECT * FROM things WHERE pk = 'a'");
         request.getOptionsBuilder().setConsistency(Consistency.STRONG);
         assertThat(DataPlane.await(statements().execute(request.build(), caller)).getItemsList())
-                .containsExactly(ItemCodec.toWire(committed(2)));
+                .map(ItemCodec::fromWire)
+                .containsExactly(committed(2));
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.kvasir.model.Limits;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.Errors;
@@ -17,6 +16,7 @@ import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.ByIndex;
 import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.DeleteItem;
+import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.GetItem;
 import io.kvasir.routing.request.PutItem;
 import io.kvasir.routing.request.Query;
@@ -187,7 +187,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
             return write(
                     guard.isStatement() ? "dynamodb:PartiQLInsert" : "dynamodb:PutItem",
                     put.table(),
-                    List.of(put.item().item()),
+                    List.of(put.item()),
                     "",
                     put.options());
         }
@@ -196,7 +196,7 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
             return write(
                     guard.isStatement() ? "dynamodb:PartiQLUpdate" : "dynamodb:UpdateItem",
                     update.table(),
-                    List.of(update.key()),
+                    List.of(EncodedItem.of(update.key())),
                     update.update(),
                     update.options());
         }
@@ -205,18 +205,18 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
             return write(
                     guard.isStatement() ? "dynamodb:PartiQLDelete" : "dynamodb:DeleteItem",
                     delete.table(),
-                    List.of(delete.key()),
+                    List.of(EncodedItem.of(delete.key())),
                     "",
                     delete.options());
         }
 
         CompletableFuture<?> batchWrite(BatchWrite batch) {
-            Map<TableName, List<Item>> items = new LinkedHashMap<>();
+            Map<TableName, List<EncodedItem>> items = new LinkedHashMap<>();
             for (BatchWrite.Entry entry : batch.entries()) {
-                Item item =
+                EncodedItem item =
                         switch (entry.write()) {
-                            case BatchWrite.Write.Put put -> put.item().item();
-                            case BatchWrite.Write.Delete delete -> delete.key();
+                            case BatchWrite.Write.Put put -> put.item();
+                            case BatchWrite.Write.Delete delete -> EncodedItem.of(delete.key());
                         };
                 items.computeIfAbsent(entry.table(), _ -> new ArrayList<>()).add(item);
             }
@@ -263,13 +263,19 @@ record AuthorizedDataPlane(DataPlane data, ItemPermissions permissions) implemen
         private CompletableFuture<?> write(
                 String action,
                 TableName name,
-                List<Item> items,
+                List<EncodedItem> items,
                 String update,
                 WriteOptions options) {
             return guard.requireOnItems(
                     Permission.of(action, Resource.of(name)),
                     caller,
-                    (base, table) -> permissions.write(base, table, items, update, options));
+                    (base, table) ->
+                            permissions.write(
+                                    base,
+                                    table,
+                                    items.stream().map(EncodedItem::item).toList(),
+                                    update,
+                                    options));
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -95,7 +96,8 @@ public final class FrozenMap<V> extends AbstractMap<String, V> implements Sequen
         }
     }
 
-    private int position(@Nullable Object name) {
+    /// Returns the index of a name in the insertion order, or -1.
+    public int position(@Nullable Object name) {
         if (positions != null) {
             return positions.getOrDefault(name, -1);
         }
@@ -110,6 +112,10 @@ public final class FrozenMap<V> extends AbstractMap<String, V> implements Sequen
     public @Nullable V get(@Nullable Object name) {
         int at = position(name);
         return at < 0 ? null : entries[at].getValue();
+    }
+
+    public Entry<String, V> entry(int position) {
+        return entries[Objects.checkIndex(position, size)];
     }
 
     @Override

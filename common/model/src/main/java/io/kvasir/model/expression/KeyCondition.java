@@ -137,9 +137,12 @@ public record KeyCondition(SequencedMap<String, Predicate> predicates) {
     /// @throws InvalidArgumentException if the condition does not fit the order's key schema
     public List<AttributeValue> partitionKey(ItemOrder order) {
         requireFits(order);
-        return order.partitionKey().stream()
-                .map(key -> required(key).operands().getFirst())
-                .toList();
+        List<KeyAttribute> keys = order.partitionKey();
+        AttributeValue[] values = new AttributeValue[keys.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = required(keys.get(i)).operands().getFirst();
+        }
+        return List.of(values);
     }
 
     /// @throws InvalidArgumentException if the condition does not fit the table's schema

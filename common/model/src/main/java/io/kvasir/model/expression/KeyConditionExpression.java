@@ -47,7 +47,7 @@ public final class KeyConditionExpression {
         /// @throws InvalidArgumentException unless it is a conjunction of one simple condition per
         ///   attribute
         public KeyCondition keyCondition() {
-            SequencedMap<String, Predicate> predicates = new LinkedHashMap<>();
+            SequencedMap<String, Predicate> predicates = new LinkedHashMap<>(4);
             collect(condition, predicates);
             return new KeyCondition(predicates);
         }

@@ -1,14 +1,13 @@
 package io.kvasir.model.expression;
 
 import io.kvasir.model.Limits;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.ItemSize;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The placeholder definitions of one request, with a record of which were used. A request creates
@@ -18,22 +17,24 @@ public final class Substitutions {
     private static final String NAMES = "ExpressionAttributeNames";
     private static final String VALUES = "ExpressionAttributeValues";
 
-    private final Map<String, String> names;
-    private final Map<String, AttributeValue> values;
-    private final Set<String> used;
+    private static final Substitutions NONE =
+            new Substitutions(FrozenMap.empty(), FrozenMap.empty());
 
-    private Substitutions(Map<String, String> names, Map<String, AttributeValue> values) {
+    private final FrozenMap<String> names;
+    private final FrozenMap<AttributeValue> values;
+
+    /// By position: first the names, then the values.
+    private final boolean[] used;
+
+    private Substitutions(FrozenMap<String> names, FrozenMap<AttributeValue> values) {
         this.names = names;
         this.values = values;
-        this.used =
-                names.isEmpty() && values.isEmpty()
-                        ? Set.of()
-                        : HashSet.newHashSet(names.size() + values.size());
+        this.used = new boolean[names.size() + values.size()];
     }
 
     /// Returns empty definitions, for expressions without placeholders.
     public static Substitutions none() {
-        return new Substitutions(Map.of(), Map.of());
+        return NONE;
     }
 
     /// @param names by `#placeholder`; null if the request lacks the parameter
@@ -42,10 +43,18 @@ public final class Substitutions {
     ///   or a name or the total size is too large
     public static Substitutions of(
             @Nullable Map<String, String> names, @Nullable Map<String, AttributeValue> values) {
+        if (names == null && values == null) {
+            return NONE;
+        }
+        Substitutions given =
+                new Substitutions(
+                        names == null ? FrozenMap.empty() : FrozenMap.copyOf(names),
+                        values == null ? FrozenMap.empty() : FrozenMap.copyOf(values));
         long bytes = 0;
         if (names != null) {
-            requireKeys(NAMES, '#', names.keySet());
-            for (Map.Entry<String, String> name : names.entrySet()) {
+            requireKeys(NAMES, '#', given.names);
+            for (int i = 0; i < names.size(); i++) {
+                Map.Entry<String, String> name = given.names.entry(i);
                 if (name.getValue().isEmpty()) {
                     throw new InvalidArgumentException(
                             NAMES
@@ -65,21 +74,22 @@ public final class Substitutions {
             requireSize(NAMES, bytes);
         }
         if (values != null) {
-            requireKeys(VALUES, ':', values.keySet());
-            for (Map.Entry<String, AttributeValue> value : values.entrySet()) {
+            requireKeys(VALUES, ':', given.values);
+            for (int i = 0; i < values.size(); i++) {
+                Map.Entry<String, AttributeValue> value = given.values.entry(i);
                 bytes += ItemSize.utf8Length(value.getKey()) + ItemSize.of(value.getValue());
             }
             requireSize(VALUES, bytes);
         }
-        return new Substitutions(
-                names == null ? Map.of() : names, values == null ? Map.of() : values);
+        return given;
     }
 
-    private static void requireKeys(String parameter, char sigil, Set<String> keys) {
+    private static void requireKeys(String parameter, char sigil, FrozenMap<?> keys) {
         if (keys.isEmpty()) {
             throw new InvalidArgumentException(parameter + " must not be empty");
         }
-        for (String key : keys) {
+        for (int i = 0; i < keys.size(); i++) {
+            String key = keys.entry(i).getKey();
             if (!isPlaceholder(sigil, key)) {
                 throw new InvalidArgumentException(
                         parameter + " contains invalid key: Syntax error; key: \"" + key + "\"");
@@ -128,40 +138,46 @@ public final class Substitutions {
     }
 
     String name(ExpressionKind kind, String placeholder) {
-        @Nullable String name = names.get(placeholder);
-        if (name == null) {
+        int at = names.position(placeholder);
+        if (at < 0) {
             throw kind.error(
                     "An expression attribute name used in the document path is not defined; attribute name: "
                             + placeholder);
         }
-        used.add(placeholder);
-        return name;
+        used[at] = true;
+        return names.entry(at).getValue();
     }
 
     AttributeValue value(ExpressionKind kind, String placeholder) {
-        @Nullable AttributeValue value = values.get(placeholder);
-        if (value == null) {
+        int at = values.position(placeholder);
+        if (at < 0) {
             throw kind.error(
                     "An expression attribute value used in expression is not defined; attribute value: "
                             + placeholder);
         }
-        used.add(placeholder);
-        return value;
+        used[names.size() + at] = true;
+        return values.entry(at).getValue();
     }
 
     /// Call this after binding all of the request's expressions.
     ///
     /// @throws InvalidArgumentException if a placeholder is defined but unused
     public void requireAllUsed() {
-        if (used.size() < names.size() + values.size()) {
-            requireUsed(NAMES, names.keySet());
-            requireUsed(VALUES, values.keySet());
+        for (boolean isUsed : used) {
+            if (!isUsed) {
+                requireUsed(NAMES, names, 0);
+                requireUsed(VALUES, values, names.size());
+            }
         }
     }
 
-    private void requireUsed(String parameter, Set<String> keys) {
-        List<String> unused = new ArrayList<>(keys);
-        unused.removeAll(used);
+    private void requireUsed(String parameter, FrozenMap<?> keys, int first) {
+        List<String> unused = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            if (!used[first + i]) {
+                unused.add(keys.entry(i).getKey());
+            }
+        }
         if (!unused.isEmpty()) {
             throw new InvalidArgumentException(
                     "Value provided in "

@@ -33,7 +33,8 @@ public final class IndexValues {
     /// @throws InvalidArgumentException if one is not a valid index key
     public static void require(
             Source source, List<Index> indexes, Function<String, @Nullable AttributeValue> item) {
-        for (Index index : indexes) {
+        for (int i = 0; i < indexes.size(); i++) {
+            Index index = indexes.get(i);
             if (index.state() == Index.State.ACTIVE && !fits(index, item)) {
                 reject(source, indexes, item);
             }

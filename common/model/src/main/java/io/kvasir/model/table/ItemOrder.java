@@ -75,18 +75,22 @@ public record ItemOrder(Table table, Optional<Index> index) {
 
     /// Returns at least one attribute, except for a vector index.
     public List<KeyAttribute> partitionKey() {
-        return index.map(Index::partitionKey)
-                .orElseGet(() -> List.of(table.keySchema().partitionKey()));
+        return index.isPresent()
+                ? index.get().partitionKey()
+                : List.of(table.keySchema().partitionKey());
     }
 
     public List<KeyAttribute> sortKey() {
-        return index.map(Index::sortKey)
-                .orElseGet(() -> table.keySchema().sortKey().stream().toList());
+        if (index.isPresent()) {
+            return index.get().sortKey();
+        }
+        Optional<KeyAttribute> key = table.keySchema().sortKey();
+        return key.isPresent() ? List.of(key.get()) : List.of();
     }
 
     /// Returns the names of the attributes that the items are ordered by.
     public List<String> keyNames() {
-        List<String> names = new ArrayList<>();
+        List<String> names = new ArrayList<>(2);
         partitionKey().forEach(key -> names.add(key.name()));
         sortKey().forEach(key -> names.add(key.name()));
         return names;
@@ -119,11 +123,13 @@ public record ItemOrder(Table table, Optional<Index> index) {
     }
 
     private List<Bytes> ordered(List<AttributeValue> partition) {
-        List<Bytes> values = new ArrayList<>();
+        List<Bytes> values = new ArrayList<>(partition.size());
+        int bytes = 0;
         for (int i = 0; i < partition.size(); i++) {
             values.add(ItemKeys.partitionKey(partitionKey().get(i), partition.get(i)));
+            bytes += values.get(i).length();
         }
-        ItemKeys.requirePartitionKey(values.stream().mapToInt(Bytes::length).sum());
+        ItemKeys.requirePartitionKey(bytes);
         return values;
     }
 

@@ -107,7 +107,12 @@ public record Table(
     }
 
     public Optional<Index> index(String wanted) {
-        return indexes.stream().filter(index -> index.name().equals(wanted)).findFirst();
+        for (int i = 0; i < indexes.size(); i++) {
+            if (indexes.get(i).name().equals(wanted)) {
+                return Optional.of(indexes.get(i));
+            }
+        }
+        return Optional.empty();
     }
 
     public enum State {

@@ -33,7 +33,7 @@ final class EncodedJson {
     /// @param item a serialized kvasir.v1.Item
     /// @throws InvalidProtocolBufferException if the bytes are not an item
     static void write(ByteString item, JsonOutput json) throws InvalidProtocolBufferException {
-        entries(ItemReader.of(BackingArray.of(item)), json);
+        entries(BackingArray.reader(item), json);
     }
 
     private static void entries(ItemReader in, JsonOutput json)

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.kvasir.archive.json.JsonErrors;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.shape.Shape;
 import io.kvasir.router.dynamodb.shape.Shape.Member;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -159,12 +159,12 @@ public final class RequestReader {
     }
 
     private Map<String, Object> entries(Shape.Entries shape) throws IOException {
-        Map<String, Object> entries = new LinkedHashMap<>();
+        var entries = new FrozenMap.Builder<Object>(4);
         while (parser.next() != JsonToken.END_OBJECT) {
             String key = parser.text();
             parser.next();
             entries.put(key, value(shape.value(), false));
         }
-        return entries;
+        return entries.build();
     }
 }

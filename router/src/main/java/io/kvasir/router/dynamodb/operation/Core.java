@@ -170,6 +170,11 @@ public final class Core {
         return await(call, by -> tables.serving(name, by));
     }
 
+    /// The non-blocking variant of [#serving].
+    public CompletableFuture<Table> servingAsync(Call call, TableName name) {
+        return callAsync(call, by -> tables.serving(name, by));
+    }
+
     /// Returns a table in any state from the control plane, or from the cache if the control plane
     /// is unavailable.
     ///

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -136,6 +137,10 @@ class ItemEncodingTest {
                 List.of(item.substring(1), item.substring(0, 9), item.concat(item))) {
             assertThat(BackingArray.of(other).array()).isEqualTo(other.toByteArray());
         }
+        byte[] padded = ByteString.copyFromUtf8("<").concat(item).concat(item).toByteArray();
+        ByteString range = UnsafeByteOperations.unsafeWrap(padded, 1, item.size());
+        assertThat(BackingArray.reader(range).array()).isSameAs(padded);
+        assertThat(json(range)).isEqualTo(json(item));
     }
 
     @Test

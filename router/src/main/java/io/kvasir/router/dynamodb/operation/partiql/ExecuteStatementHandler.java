@@ -2,7 +2,6 @@ package io.kvasir.router.dynamodb.operation.partiql;
 
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.partiql.Statement;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
 import io.kvasir.partiql.SelectCursor;
 import io.kvasir.partiql.SelectReply;
@@ -24,6 +23,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of ExecuteStatement.
@@ -51,8 +51,10 @@ record ExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]
 
     private byte[] select(Call call, Structure request, Statement.Select select, Table table) {
         SelectRun run = StatementRunner.checked(() -> new SelectRun(select, table));
-        int fingerprint =
-                run.fingerprint(request.text("Statement", ""), StatementRunner.parameters(request));
+        IntSupplier fingerprint =
+                () ->
+                        run.fingerprint(
+                                request.text("Statement", ""), StatementRunner.parameters(request));
         @Nullable String token = request.text("NextToken");
         @Nullable Long limit = request.whole("Limit");
         SelectReply found =
@@ -60,7 +62,7 @@ record ExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]
                     SelectCursor from =
                             token == null
                                     ? SelectCursor.START
-                                    : SelectCursor.ofToken(token, fingerprint);
+                                    : SelectCursor.ofToken(token, fingerprint.getAsInt());
                     if (run.isByGlobalIndex() && request.flag("ConsistentRead")) {
                         throw new InvalidArgumentException(
                                 "Strongly consistent read is not supported on Global Secondary"
@@ -81,7 +83,7 @@ record ExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]
         return JsonReply.object(reply -> {
             items(reply, found.items());
             if (found.next().isPresent()) {
-                reply.text("NextToken", found.next().get().token(fingerprint));
+                reply.text("NextToken", found.next().get().token(fingerprint.getAsInt()));
             }
             if (found.lastEvaluatedKey().isPresent()) {
                 reply.item("LastEvaluatedKey", found.lastEvaluatedKey().get());
@@ -98,8 +100,8 @@ record ExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]
     private byte[] write(Call call, Structure request, Statement statement, Table table) {
         Action action = StatementRunner.action(statement, table, request);
         WriteReply written = await(call, action);
-        Optional<Item> attributes =
-                written.attributes().map(EncodedItem::item).filter(item -> !item.isEmpty());
+        Optional<EncodedItem> attributes =
+                written.attributes().filter(item -> !item.bytes().isEmpty());
         ConsumedCapacity capacity = ConsumedCapacity.wanted(request);
         return JsonReply.object(reply -> {
             items(reply, attributes.stream().toList());
@@ -115,9 +117,9 @@ record ExecuteStatementHandler(Core core) implements ApiOperation.Handler<byte[]
         }
     }
 
-    private static void items(JsonReply reply, List<Item> items) throws IOException {
+    private static void items(JsonReply reply, List<EncodedItem> items) throws IOException {
         reply.startList("Items");
-        for (Item item : items) {
+        for (EncodedItem item : items) {
             reply.item(item);
         }
         reply.endList();

@@ -19,13 +19,19 @@ import io.kvasir.router.dynamodb.validation.ParameterCheck;
 import io.kvasir.router.dynamodb.validation.ValidatedExpressions;
 import io.kvasir.router.dynamodb.validation.ValueCheck;
 import io.kvasir.router.dynamodb.validation.Wording;
+import io.kvasir.routing.request.EncodedItem;
+import io.kvasir.routing.request.Page;
 import io.kvasir.routing.request.Query;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of Query.
-record QueryHandler(Core core) implements ApiOperation.Handler<byte[]> {
+record QueryHandler(Core core) implements ApiOperation.Handler<CompletableFuture<byte[]>> {
+    /// A larger page is written on a thread of its own, because it would delay the event loop.
+    private static final int QUICK_PAGE_BYTES_MAX = 64 * 1024;
+
     static final Shape.Structure INPUT =
             Shape.structure("QueryInput")
                     .with("Select", Shapes.SELECT)
@@ -47,7 +53,7 @@ record QueryHandler(Core core) implements ApiOperation.Handler<byte[]> {
                     .with("ExpressionAttributeNames", Shapes.NAMES);
 
     @Override
-    public byte[] handle(Structure request, Call call) {
+    public CompletableFuture<byte[]> handle(Structure request, Call call) {
         ParameterCheck.expressionsOrLegacy(
                 request,
                 List.of("ProjectionExpression", "FilterExpression", "KeyConditionExpression"),
@@ -66,7 +72,12 @@ record QueryHandler(Core core) implements ApiOperation.Handler<byte[]> {
         LegacyParameters.checkConditions(request, "KeyConditions", Wording.BARE);
         ValidatedExpressions expressions = LegacyParameters.rewritten(request, checked);
         PageRequests.checkSelect(request, ValueCheck.ENVELOPE);
-        Table table = core.serving(call, Core.name(request.text("TableName", "")));
+        return core.servingAsync(call, Core.name(request.text("TableName", "")))
+                .thenCompose(table -> query(request, call, expressions, table));
+    }
+
+    private CompletableFuture<byte[]> query(
+            Structure request, Call call, ValidatedExpressions expressions, Table table) {
         ItemOrder order = PageRequests.order(request, table);
         checkTable(request, expressions, order);
         Query query =
@@ -76,8 +87,24 @@ record QueryHandler(Core core) implements ApiOperation.Handler<byte[]> {
                         expressions.keyCondition(),
                         !request.optionalFlag("ScanIndexForward").orElse(true),
                         PageRequests.options(request, expressions));
-        return PageRequests.reply(
-                request, order, core.await(call, by -> core.items().query(query, by)));
+        return core.callAsync(call, by -> core.items().query(query, by))
+                .thenCompose(page -> {
+                    call.cacheAge().record(page);
+                    return isQuick(page)
+                            ? CompletableFuture.completedFuture(
+                                    PageRequests.reply(request, order, page))
+                            : CompletableFuture.supplyAsync(
+                                    () -> PageRequests.reply(request, order, page),
+                                    Thread::startVirtualThread);
+                });
+    }
+
+    private static boolean isQuick(Page page) {
+        long bytes = 0;
+        for (EncodedItem item : page.items()) {
+            bytes += item.bytes().size();
+        }
+        return bytes <= QUICK_PAGE_BYTES_MAX;
     }
 
     private static void checkTable(

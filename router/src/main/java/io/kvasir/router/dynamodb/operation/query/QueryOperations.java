@@ -12,8 +12,7 @@ public final class QueryOperations {
 
     public static List<ApiOperation> all(Core core) {
         return List.of(
-                ApiOperation.blocking(
-                                QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
+                ApiOperation.async(QueryHandler.INPUT, AccessRule.PRECHECK, new QueryHandler(core))
                         .checkingFirst(request -> ParameterCheck.operator(request, ""))
                         .costing(ApiOperation.Cost.LARGE_READ),
                 ApiOperation.blocking(ScanHandler.INPUT, AccessRule.PRECHECK, new ScanHandler(core))

@@ -1,7 +1,8 @@
 package io.kvasir.router.dynamodb.operation.stream;
 
-import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.ChangeStream;
+import io.kvasir.proto.BackingArray;
+import io.kvasir.proto.EncodedSize;
 import io.kvasir.router.dynamodb.json.JsonReply;
 import io.kvasir.router.dynamodb.operation.TableArn;
 import io.kvasir.routing.request.EncodedItem;
@@ -96,6 +97,6 @@ public record StreamRecords(
     }
 
     private static long size(EncodedItem item) {
-        return ItemSize.of(item.item());
+        return EncodedSize.of(BackingArray.of(item.bytes()));
     }
 }

@@ -39,9 +39,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// The handler of TransactWriteItems.
-record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte[]> {
+record TransactWriteItemsHandler(Core core)
+        implements ApiOperation.Handler<CompletableFuture<byte[]>> {
 
     static final Shape.Structure INPUT =
             Shape.structure("TransactWriteItemsInput")
@@ -81,15 +83,36 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
     }
 
     @Override
-    public byte[] handle(Structure request, Call call) {
+    public CompletableFuture<byte[]> handle(Structure request, Call call) {
         List<Action> actions = new ArrayList<>();
         for (Structure item : request.structures("TransactItems")) {
             actions.add(action(item, CollectionMetrics.areWanted(request)));
         }
         requireSize(actions.stream().mapToLong(TransactWriteItemsHandler::bytes).sum());
-        checkKeys(call, actions);
+
         TransactWrite write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
-        return switch (core.await(call, by -> core.items().transactWrite(write, by))) {
+        return tables(call, actions)
+                .thenCompose(tables -> {
+                    checkKeys(tables, actions);
+                    return core.callAsync(call, by -> core.items().transactWrite(write, by));
+                })
+                .thenApply(outcome -> reply(request, actions, outcome));
+    }
+
+    /// Looks the tables up in order, so that the first missing one is reported.
+    private CompletableFuture<List<Table>> tables(Call call, List<Action> actions) {
+        List<Table> found = new ArrayList<>(actions.size());
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+        for (Action action : actions) {
+            last =
+                    last.thenCompose(_ -> core.servingAsync(call, action.table()))
+                            .thenAccept(found::add);
+        }
+        return last.thenApply(_ -> found);
+    }
+
+    private byte[] reply(Structure request, List<Action> actions, TransactionOutcome outcome) {
+        return switch (outcome) {
             case TransactionOutcome.Committed committed ->
                     reply(request, actions, committed.actions(), collections(actions, committed));
             case TransactionOutcome.Canceled canceled -> throw ErrorMapping.canceled(canceled);
@@ -146,9 +169,7 @@ record TransactWriteItemsHandler(Core core) implements ApiOperation.Handler<byte
         };
     }
 
-    private void checkKeys(Call call, List<Action> actions) {
-        List<Table> tables =
-                actions.stream().map(action -> core.serving(call, action.table())).toList();
+    private void checkKeys(List<Table> tables, List<Action> actions) {
         KeyErrors faults = new KeyErrors();
         for (int i = 0; i < tables.size(); i++) {
             Table table = tables.get(i);

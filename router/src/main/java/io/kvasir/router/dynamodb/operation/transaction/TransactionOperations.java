@@ -21,7 +21,7 @@ public final class TransactionOperations {
                                 precheck,
                                 new TransactGetItemsHandler(core))
                         .costing(ApiOperation.Cost.LARGE_READ),
-                ApiOperation.blocking(
+                ApiOperation.async(
                         TransactWriteItemsHandler.INPUT,
                         precheck,
                         new TransactWriteItemsHandler(core)));
