@@ -31,6 +31,7 @@ import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.routing.request.ReadOptions;
 import io.kvasir.routing.request.ReplyInfo;
+import io.kvasir.routing.rpc.Futures;
 import io.kvasir.routing.session.SessionToken;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,8 +72,7 @@ final class Batches {
                             + " keys; it must have 1 to "
                             + Limits.BATCH_GET_KEYS_MAX);
         }
-        List<TableName> names = request.parts().stream().map(KeysOfTable::table).toList();
-        return catalog.serving(names, caller.deadline())
+        return catalog.serving(request.parts(), KeysOfTable::table, caller.deadline())
                 .thenCompose(tables -> get(request, tables, caller));
     }
 
@@ -85,8 +85,7 @@ final class Batches {
                             + " writes; it must have 1 to "
                             + Limits.BATCH_WRITE_OPERATIONS_MAX);
         }
-        List<TableName> names = request.entries().stream().map(BatchWrite.Entry::table).toList();
-        return catalog.serving(names, deadline)
+        return catalog.serving(request.entries(), BatchWrite.Entry::table, deadline)
                 .thenCompose(tables -> write(request, tables, deadline));
     }
 
@@ -112,9 +111,7 @@ final class Batches {
                                                 item.getSizeBytes(),
                                                 item.getItem().size() + item.getOmittedBytes()),
                                 caller.deadline())));
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(all ->
-                        gathered(request, parts.stream().map(CompletableFuture::join).toList()));
+        return Futures.all(parts).thenApply(outcomes -> gathered(request, outcomes));
     }
 
     /// The limit of the first read of each key, with which all items fit into the response. If the

@@ -12,6 +12,7 @@ import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.Table;
 import io.kvasir.proto.Fingerprint;
 import io.kvasir.proto.ResponseSizes;
+import io.kvasir.proto.internal.v1.TransactAction;
 import io.kvasir.routing.control.TableCatalog;
 import io.kvasir.routing.execute.KeyRead;
 import io.kvasir.routing.execute.ReadOutcome;
@@ -55,15 +56,13 @@ final class TableTransactions {
     CompletableFuture<TransactionOutcome> write(TransactWrite request, Caller caller) {
         Deadline deadline = caller.deadline();
         requireCount(request.actions().size());
-        return catalog.serving(
-                        request.actions().stream().map(TransactWrite.Action::table).toList(),
-                        deadline)
+        return catalog.serving(request.actions(), TransactWrite.Action::table, deadline)
                 .thenCompose(tables -> {
                     List<StepPart> parts = new ArrayList<>();
                     for (int i = 0; i < tables.size(); i++) {
                         parts.add(preparation.action(tables.get(i), request.actions().get(i)));
                     }
-                    requireDistinct(parts.stream().map(StepPart::key).toList());
+                    requireDistinct(parts, StepPart::key);
                     Optional<String> token =
                             Optional.of(request.clientRequestToken())
                                     .filter(text -> !text.isEmpty());
@@ -87,12 +86,11 @@ final class TableTransactions {
             Function<List<StepPart>, CompletableFuture<TransactionOutcome>> run,
             Allowance allowance,
             int bytesMax) {
-        long returning =
-                parts.stream()
-                        .filter(part ->
-                                ResponseSizes.returnsItem(
-                                        part.action().orElseThrow().getOperation()))
-                        .count();
+        long returning = 0;
+        for (StepPart part : parts) {
+            returning +=
+                    ResponseSizes.returnsItem(part.action().orElseThrow().getOperation()) ? 1 : 0;
+        }
         if (returning == 0) {
             return run.apply(parts);
         }
@@ -147,7 +145,7 @@ final class TableTransactions {
     CompletableFuture<TransactGetReply> get(TransactGet request, Caller caller) {
         Deadline deadline = caller.deadline();
         requireCount(request.items().size());
-        return catalog.serving(request.items().stream().map(GetItem::table).toList(), deadline)
+        return catalog.serving(request.items(), GetItem::table, deadline)
                 .thenCompose(tables -> {
                     List<KeyRead> reads = new ArrayList<>();
                     for (int i = 0; i < tables.size(); i++) {
@@ -155,7 +153,7 @@ final class TableTransactions {
                                 read(tables.get(i), request.items().get(i))
                                         .with(caller.allowance()));
                     }
-                    requireDistinct(reads.stream().map(KeyRead::key).toList());
+                    requireDistinct(reads, KeyRead::key);
                     return transactions.read(reads, deadline);
                 })
                 .thenApply(found ->
@@ -192,10 +190,10 @@ final class TableTransactions {
         }
     }
 
-    private static void requireDistinct(List<Bytes> keys) {
-        Set<Bytes> seen = new HashSet<>();
-        for (Bytes key : keys) {
-            if (!seen.add(key)) {
+    private static <P> void requireDistinct(List<P> parts, Function<P, Bytes> key) {
+        Set<Bytes> seen = HashSet.newHashSet(parts.size());
+        for (P part : parts) {
+            if (!seen.add(key.apply(part))) {
                 throw new InvalidArgumentException(
                         "Transaction request cannot include multiple operations on one item");
             }
@@ -205,11 +203,10 @@ final class TableTransactions {
     /// A deterministic hash of the whole request.
     private static long fingerprint(List<StepPart> parts) {
         HashStream64 hash = Hashing.xxh3_64().hashStream();
-        parts.forEach(part ->
-                part.action()
-                        .ifPresent(action ->
-                                hash.putLong(Fingerprint.of(action.getOperation()))
-                                        .putBoolean(action.getCheckOnly())));
+        for (StepPart part : parts) {
+            TransactAction action = part.action().orElseThrow();
+            hash.putLong(Fingerprint.of(action.getOperation())).putBoolean(action.getCheckOnly());
+        }
         return hash.getAsLong();
     }
 }

@@ -1,7 +1,6 @@
 package io.kvasir.node.service;
 
 import io.kvasir.model.error.ErrorCode;
-import io.kvasir.proto.internal.v1.Expression;
 import io.kvasir.proto.internal.v1.WriteOperation;
 import io.kvasir.runtime.limit.MemoryLimit;
 import io.kvasir.runtime.trace.Trace;
@@ -52,24 +51,15 @@ final class LargeWrites {
     private static long bytesIfLarge(List<WriteOperation> operations) {
         long total = 0;
         long largest = 0;
-        for (WriteOperation operation : operations) {
+        for (int i = 0; i < operations.size(); i++) {
+            WriteOperation operation = operations.get(i);
             long bytes =
-                    operation.getPut().getItem().size()
-                            + bytes(operation.getUpdate().getExpression())
-                            + bytes(operation.getCondition());
+                    (long) operation.getPut().getItem().size()
+                            + operation.getUpdate().getExpression().getSerializedSize()
+                            + operation.getCondition().getSerializedSize();
             total += bytes;
             largest = Math.max(largest, bytes);
         }
         return MemoryLimit.isLargeBatch(largest, total) ? total : 0;
-    }
-
-    private static long bytes(Expression expression) {
-        long bytes = 0;
-        if (expression.getValuesCount() > 0) {
-            for (var value : expression.getValuesMap().values()) {
-                bytes += value.getSerializedSize();
-            }
-        }
-        return bytes;
     }
 }

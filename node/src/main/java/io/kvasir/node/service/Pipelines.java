@@ -27,6 +27,9 @@ final class Pipelines {
     /// No response is added to a message of this size.
     static final int MESSAGE_BYTES = 256 << 10;
 
+    /// With a demand of only one, each message would block an in-process caller and then wake it.
+    private static final int MESSAGES_AHEAD = 2;
+
     /// The handler of one request.
     interface Handler {
         /// @param thread the call's network thread
@@ -52,7 +55,7 @@ final class Pipelines {
         responses.disableAutoRequest();
         responses.setOnReadyHandler(call::flushSoon);
         responses.setOnCancelHandler(call::end);
-        responses.request(1);
+        responses.request(MESSAGES_AHEAD);
         responses.onNext(PipelineResponses.newBuilder().setClosing(closing).build());
         return call;
     }
@@ -132,7 +135,10 @@ final class Pipelines {
 
         private final Runnable flush = this::flush;
         private int pending;
-        private boolean paused;
+
+        /// The messages for which no further one has been requested yet.
+        private int read;
+
         private boolean flushing;
         private boolean halfClosed;
         private boolean ended;
@@ -151,12 +157,18 @@ final class Pipelines {
                 arrived.add(message.getRequests(i));
             }
             pending += message.getRequestsCount();
-            paused = pending > PENDING_MAX;
+
             if (isFirst) {
                 later.execute(() -> BatchScope.run(this::serveArrived));
             }
-            if (!paused) {
-                responses.request(1);
+            read++;
+            requestMore();
+        }
+
+        private void requestMore() {
+            if (read > 0 && pending <= PENDING_MAX) {
+                responses.request(read);
+                read = 0;
             }
         }
 
@@ -207,9 +219,8 @@ final class Pipelines {
             if (!ended && halfClosed && pending == 0) {
                 end();
                 responses.onCompleted();
-            } else if (!ended && paused && pending <= PENDING_MAX) {
-                paused = false;
-                responses.request(1);
+            } else if (!ended) {
+                requestMore();
             }
         }
 

@@ -57,6 +57,6 @@ final class StepRequests {
                 && failed.code() == ErrorCode.WRONG_PARTITION) {
             throw access.moved(ranges);
         }
-        return Steps.response(reply, StorageErrors.notLeader(replica), replicas.level());
+        return Steps.response(reply, () -> StorageErrors.notLeader(replica), replicas.level());
     }
 }

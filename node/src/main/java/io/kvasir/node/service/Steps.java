@@ -27,6 +27,7 @@ import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactRequest;
 import io.kvasir.proto.internal.v1.TransactResponse;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// A codec between wire transaction steps and the steps that the leader evaluates.
 public final class Steps {
@@ -141,7 +142,8 @@ public final class Steps {
     }
 
     /// @param notLeader the error to return if the step did not reach a leader
-    public static TransactResponse response(StepReply reply, StorageError notLeader, Level level) {
+    public static TransactResponse response(
+            StepReply reply, Supplier<StorageError> notLeader, Level level) {
         TransactResponse.Builder response =
                 TransactResponse.newBuilder()
                         .setAppliedIndex(reply.appliedIndex())
@@ -165,7 +167,7 @@ public final class Steps {
             case WriteOutcome.Failed failed ->
                     response.setError(
                             failed.code() == ErrorCode.NOT_LEADER
-                                    ? notLeader
+                                    ? notLeader.get()
                                     : StorageErrors.of(failed));
             case WriteOutcome.Done _,
                     WriteOutcome.Conflicted _,

@@ -74,11 +74,11 @@ final class PipelinesTest {
     void stopsReadingWhileTooManyRequestsArePending() {
         send(Pipelines.PENDING_MAX);
         send(1);
-        assertThat(router.requested).isEqualTo(2);
+        assertThat(router.requested).isEqualTo(3);
 
         respond(0, 0);
         endTurn();
-        assertThat(router.requested).isEqualTo(3);
+        assertThat(router.requested).isEqualTo(4);
     }
 
     @Test

@@ -147,10 +147,13 @@ final class ReservedRequests {
             case PutItem put -> parts(put.options());
             case UpdateItem update -> parts(update.options());
             case DeleteItem delete -> parts(delete.options());
-            case TransactWrite transaction ->
-                    transaction.actions().stream()
-                            .mapToInt(action -> parts(action.options()))
-                            .sum();
+            case TransactWrite transaction -> {
+                int parts = 0;
+                for (TransactWrite.Action action : transaction.actions()) {
+                    parts += parts(action.options());
+                }
+                yield parts;
+            }
             case BatchWrite _ -> 0;
         };
     }

@@ -14,12 +14,14 @@ import io.kvasir.proto.v1.TableResponse;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.routing.map.MapCache;
 import io.kvasir.routing.rpc.Deadlines;
+import io.kvasir.routing.rpc.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,15 +65,15 @@ public final class TableCatalog {
                 });
     }
 
-    /// Like the other `serving`, with a table for each name.
-    public CompletableFuture<List<Table>> serving(List<TableName> names, Deadline deadline) {
-        List<Table> tables = new ArrayList<>(names.size());
-        for (TableName name : names) {
-            Table known = cached(name);
+    /// Like the other `serving`, with the table of each part of a request.
+    public <P> CompletableFuture<List<Table>> serving(
+            List<P> parts, Function<P, TableName> name, Deadline deadline) {
+        List<Table> tables = new ArrayList<>(parts.size());
+        for (P part : parts) {
+            Table known = cached(name.apply(part));
             if (known == null) {
-                var requested = names.stream().map(each -> serving(each, deadline)).toList();
-                return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
-                        .thenApply(all -> requested.stream().map(CompletableFuture::join).toList());
+                return Futures.all(
+                        parts.stream().map(each -> serving(name.apply(each), deadline)).toList());
             }
             tables.add(known);
         }

@@ -31,7 +31,7 @@ public record BatchGet(List<KeysOfTable> parts, long encodedBytesMax)
 
     @Override
     public List<TableName> tables() {
-        return parts.stream().map(KeysOfTable::table).distinct().toList();
+        return DataRequest.tablesOf(parts, KeysOfTable::table);
     }
 
     /// @param projection an expression; empty: whole items

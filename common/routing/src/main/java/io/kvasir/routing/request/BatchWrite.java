@@ -21,7 +21,7 @@ public record BatchWrite(List<Entry> entries, boolean exactCapacity, boolean col
 
     @Override
     public List<TableName> tables() {
-        return entries.stream().map(Entry::table).distinct().toList();
+        return DataRequest.tablesOf(entries, Entry::table);
     }
 
     /// @param clientRequestToken as in `WriteOptions`; empty: none

@@ -11,6 +11,6 @@ public record TransactGet(List<GetItem> items) implements ReadRequest<TransactGe
 
     @Override
     public List<TableName> tables() {
-        return items.stream().map(GetItem::table).distinct().toList();
+        return DataRequest.tablesOf(items, GetItem::table);
     }
 }

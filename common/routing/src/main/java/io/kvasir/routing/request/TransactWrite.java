@@ -64,6 +64,6 @@ public record TransactWrite(List<Action> actions, String clientRequestToken)
 
     @Override
     public List<TableName> tables() {
-        return actions.stream().map(Action::table).distinct().toList();
+        return DataRequest.tablesOf(actions, Action::table);
     }
 }

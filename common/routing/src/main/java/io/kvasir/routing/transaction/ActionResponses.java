@@ -113,7 +113,9 @@ record ActionResponses(List<StepOutcome> outcomes) {
         return new ActionResult(
                 action.getOldSizeBytes(),
                 action.getNewSizeBytes(),
-                action.getIndexUnitsList().stream().map(IndexCodec::fromWire).toList(),
+                action.getIndexUnitsCount() == 0
+                        ? List.of()
+                        : action.getIndexUnitsList().stream().map(IndexCodec::fromWire).toList(),
                 action.hasCollectionBytes()
                         ? OptionalLong.of(action.getCollectionBytes())
                         : OptionalLong.empty(),

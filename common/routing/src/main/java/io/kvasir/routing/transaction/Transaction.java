@@ -2,6 +2,7 @@ package io.kvasir.routing.transaction;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.routing.execute.step.StepPart;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,10 +17,16 @@ public record Transaction(List<StepPart> parts, Optional<String> token, long fin
     }
 
     List<Bytes> keys() {
-        return parts.stream().map(StepPart::key).toList();
+        List<Bytes> keys = new ArrayList<>(parts.size());
+        parts.forEach(part -> keys.add(part.key()));
+        return keys;
     }
 
     long bytes() {
-        return parts.stream().mapToLong(StepPart::bytes).sum();
+        long bytes = 0;
+        for (StepPart part : parts) {
+            bytes += part.bytes();
+        }
+        return bytes;
     }
 }

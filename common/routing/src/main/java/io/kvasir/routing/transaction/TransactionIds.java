@@ -5,6 +5,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.TransactRecord;
 import io.kvasir.proto.internal.v1.TransactionId;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -16,7 +17,7 @@ final class TransactionIds {
 
     /// The smallest key. The record is stored with it, so any retry with the same items finds it.
     static Bytes home(List<Bytes> keys) {
-        return keys.stream().min(Bytes::compareTo).orElseThrow();
+        return Collections.min(keys);
     }
 
     /// Creates the id of a new attempt.

@@ -85,7 +85,7 @@ final class RequestBatcher<Q, R> {
     private static final int GATES_MAX = 16_384;
 
     /// Idle lanes are discarded once there are this many lanes, or twice as many as were busy.
-    private static final int LANES_KEPT = 1024;
+    static final int LANES_KEPT = 1024;
 
     /// The rules for merging requests and splitting their response.
     interface Merger<Q, R> {
@@ -295,7 +295,15 @@ final class RequestBatcher<Q, R> {
         return reply;
     }
 
-    private WaveGate gate(int keyspace) {
+    int laneCount() {
+        return lanes.size();
+    }
+
+    private WaveGate gate(Integer keyspace) {
+        WaveGate known = gates.get(keyspace);
+        if (known != null) {
+            return known;
+        }
         if (gates.size() > GATES_MAX) {
             gates.clear();
         }

@@ -99,7 +99,7 @@ final class IndexRun {
                 .run(partsRequested++ > 0);
     }
 
-    private RangeRead read(Part part, KeyRange keys, int shares) {
+    private RangeRead.Builder read(Part part, KeyRange keys, int shares) {
         KeyRange pointers = part.pointers();
         LocalIndexRead.Builder by =
                 LocalIndexRead.newBuilder()
@@ -113,7 +113,7 @@ final class IndexRun {
             by.setEnd(ItemCodec.toWire(pointers.end()));
         }
         long bytesMax = Math.ceilDiv(page.bytesLeft(), shares);
-        return scan.read(keys, page.limitLeft(), bytesMax).setLocalIndex(by).build();
+        return scan.read(keys, page.limitLeft(), bytesMax).setLocalIndex(by);
     }
 
     private void onResponse(Part part, PartRead.Response response) {

@@ -26,7 +26,7 @@ final class PartRead extends RetryLoop {
     private final ReadOptions options;
     private final KeyRange range;
     private final boolean backward;
-    private final Function<KeyRange, RangeRead> read;
+    private final Function<KeyRange, RangeRead.Builder> read;
     private final CompletableFuture<Response> result = new CompletableFuture<>();
     private final PartAllowance memory;
     private ReadAdmission admission = ReadAdmission.WHOLE_REQUEST;
@@ -38,7 +38,7 @@ final class PartRead extends RetryLoop {
             ReadOptions options,
             KeyRange range,
             boolean backward,
-            Function<KeyRange, RangeRead> read,
+            Function<KeyRange, RangeRead.Builder> read,
             Deadline deadline) {
         super(execution, deadline);
         this.options = options;
@@ -63,10 +63,11 @@ final class PartRead extends RetryLoop {
 
     @Override
     protected void send(ClusterMap map) {
-        memory.take().ifPresentOrElse(this::fail, () -> sendToFirst(map));
-    }
-
-    private void sendToFirst(ClusterMap map) {
+        Optional<RequestFailure> noMemory = memory.take();
+        if (noMemory.isPresent()) {
+            fail(noMemory.get());
+            return;
+        }
         Partition partition = first(map, range, backward).orElseThrow();
         KeyRange part = partition.range().intersection(range);
         if (part == null) {
@@ -74,8 +75,7 @@ final class PartRead extends RetryLoop {
         }
         var request =
                 ReadRun.of(execution, partition, options)
-                        .setRange(
-                                read.apply(part).toBuilder().setResponseBytesMax(memory.bytesMax()))
+                        .setRange(read.apply(part).setResponseBytesMax(memory.bytesMax()))
                         .setAdmission(admission)
                         .build();
         onResponse(

@@ -48,7 +48,7 @@ final class RangeRun {
                                 scan.options(),
                                 range,
                                 scan.backward(),
-                                part -> scan.read(part, page.limitLeft(), page.bytesLeft()).build(),
+                                part -> scan.read(part, page.limitLeft(), page.bytesLeft()),
                                 deadline)
                         .run(!range.equals(scan.range()))
                         .thenAccept(this::onResponse)

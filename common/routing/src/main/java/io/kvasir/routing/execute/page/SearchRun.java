@@ -64,8 +64,8 @@ final class SearchRun {
                 });
     }
 
-    private synchronized RangeRead request(KeyRange part) {
-        return slices.request(part).build();
+    private synchronized RangeRead.Builder request(KeyRange part) {
+        return slices.request(part);
     }
 
     /// @return whether the search is complete

@@ -91,7 +91,10 @@ final class StepRun extends KeyedRun<StepRun.Part, TransactResponse> {
                             false));
         }
         TransactRequest request =
-                step.request(group.stream().map(part -> part.part).toList())
+                step.request(
+                                group.size() == parts.size()
+                                        ? parts
+                                        : group.stream().map(part -> part.part).toList())
                         .setPartition(execution.calls().ref(partition))
                         .build();
         Deadline until =

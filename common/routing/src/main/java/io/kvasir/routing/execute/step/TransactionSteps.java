@@ -2,6 +2,7 @@ package io.kvasir.routing.execute.step;
 
 import io.grpc.Deadline;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.partition.PartitionId;
 import io.kvasir.routing.execute.Execution;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,15 @@ public final class TransactionSteps {
     /// Whether one partition holds all keys, according to the cached map.
     public boolean areTogether(List<Bytes> keys) {
         var map = execution.cache().map();
-        return map.isComplete()
-                && keys.stream().map(key -> map.at(key).orElseThrow().id()).distinct().count() == 1;
+        if (!map.isComplete() || keys.isEmpty()) {
+            return false;
+        }
+        PartitionId first = map.at(keys.getFirst()).orElseThrow().id();
+        for (int i = 1; i < keys.size(); i++) {
+            if (!map.at(keys.get(i)).orElseThrow().id().equals(first)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -8,6 +8,7 @@ import io.kvasir.routing.execute.step.Step;
 import io.kvasir.routing.execute.step.StepOutcome;
 import io.kvasir.routing.execute.step.TransactionSteps;
 import io.kvasir.routing.retry.Backoff;
+import io.kvasir.routing.rpc.Futures;
 import io.kvasir.routing.transaction.Protocol;
 import io.kvasir.routing.transaction.Protocol.Within;
 import java.time.Duration;
@@ -95,8 +96,7 @@ final class ProtocolRunner {
             List<Step> requested, Deadline deadline) {
         List<CompletableFuture<List<StepOutcome>>> sent = new ArrayList<>(requested.size());
         BatchScope.run(() -> requested.forEach(step -> sent.add(steps.send(step, deadline))));
-        return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
-                .thenApply(all -> sent.stream().map(CompletableFuture::join).toList());
+        return Futures.all(sent);
     }
 
     private Deadline cleanUp() {

@@ -15,6 +15,7 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
 import io.kvasir.model.partition.PartitionId;
+import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.Lock;
 import io.kvasir.proto.internal.v1.Put;
@@ -134,6 +135,34 @@ class RequestBatcherTest {
             respond(sent.get(i));
         }
         assertThat(timer).isEmpty();
+    }
+
+    @Test
+    void discardsIdleLanesButNoBusyOne() {
+        sendAll(0, FEW + 1);
+        for (int id = 2; id < 3 * RequestBatcher.LANES_KEPT; id++) {
+            var _ = send(partition(id), 0);
+            respond(sent.getLast());
+        }
+        int calls = sent.size();
+
+        sendAll(0, 1);
+        respond(sent.getFirst());
+
+        assertThat(batcher.laneCount()).isLessThanOrEqualTo(RequestBatcher.LANES_KEPT + 1);
+        assertThat(sent).hasSize(calls + 1);
+        assertThat(sent.getLast().request().getOperationsCount()).isEqualTo(2);
+    }
+
+    @Test
+    void eachMergedWriteKeepsItsLimit() {
+        WriteRequest limited = request(1).toBuilder().addReturnedBytesMax(512).build();
+
+        WriteRequest merged =
+                merger().merged(List.of(request(0), limited, request(2)), new long[3]);
+
+        assertThat(IntStream.range(0, 3).map(i -> ResponseSizes.returnedBytesMax(merged, i)))
+                .containsExactly(0, 512, 0);
     }
 
     @Test
