@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogFile implements Closeable {
     private final Path path;
     private final String name;
+    private final byte[] nameBytes;
     private final FileChannel channel;
     private volatile long length;
     private long forced;
@@ -28,6 +29,7 @@ public final class LogFile implements Closeable {
     private LogFile(Path root, String name, FileChannel channel, long length) {
         this.path = root.resolve(name);
         this.name = name;
+        this.nameBytes = name.getBytes(StandardCharsets.UTF_8);
         this.channel = channel;
         this.length = length;
     }
@@ -62,7 +64,7 @@ public final class LogFile implements Closeable {
     }
 
     byte[] nameBytes() {
-        return name.getBytes(StandardCharsets.UTF_8);
+        return nameBytes;
     }
 
     long length() {

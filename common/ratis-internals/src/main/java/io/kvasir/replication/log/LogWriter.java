@@ -193,18 +193,21 @@ public final class LogWriter implements Closeable {
             if (sync()) {
                 BatchScope.run(() -> taken.forEach(turn -> attempt(turn, turn.log::synced)));
             }
-            request(more);
+            if (!more.isEmpty()) {
+                request(more);
+            }
         } while (!taken.contains(last));
     }
 
     private List<Turn> write() {
         List<Turn> more = new ArrayList<>();
-        List<List<Turn>> all = new ArrayList<>();
         busySinceNanos = null;
-        all.add(take());
+        List<Turn> first = take();
         busySinceNanos = System.nanoTime();
-        requested.drainTo(all);
-        all.forEach(taken::addAll);
+        taken.addAll(first);
+        for (int left = requested.size(); left > 0; left--) {
+            taken.addAll(requested.remove());
+        }
         for (Turn turn : taken) {
             turn.waits.set(false);
             attempt(

@@ -91,8 +91,8 @@ final class ForkCheck {
     private boolean hasForgotten(AppendEntriesRequestProto request) {
         long matched = ExtensionFields.matched(request);
         SharedLog log = (SharedLog) replica.getRaftLog();
-        return matched > CachedEntries.lastIndex(log)
-                && matched > adapter.applied().index()
+        return matched > adapter.applied().index()
+                && matched > CachedEntries.lastIndex(log)
                 && matched > log.tombstone().lastEntry().getIndex();
     }
 
@@ -117,7 +117,7 @@ final class ForkCheck {
 
     private boolean isWary() {
         Set<ReplicaId> known = ages.misleading();
-        if (cleared.containsAll(known)) {
+        if (known.isEmpty() || cleared.containsAll(known)) {
             return false;
         }
         boolean hasMember =

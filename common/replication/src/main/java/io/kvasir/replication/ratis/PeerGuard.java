@@ -61,7 +61,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final GroupGate gate;
     private final PeerChannels channels;
     private final Executor calls;
-    private final NonBlockingAppends nonBlocking;
+
     private final CoalescedHeartbeats heartbeats;
     private final AppendService appends;
     private final TermService terms;
@@ -86,7 +86,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
         this.onFork = onFork;
         this.channels = channels;
         this.calls = calls;
-        this.nonBlocking = new NonBlockingAppends(server);
+
         this.self = RatisNames.peer(config.self()).toByteString();
         this.logs = logs;
         this.gate = gate;
@@ -96,7 +96,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
                         gate,
                         server,
                         config.electionTimeoutMin().toMillis() / 2);
-        this.appends = new AppendService(this::arrived, gate, server);
+        this.appends = new AppendService(this::arrived, gate);
         this.terms = new TermService(this::isAdmitted, server, promises);
         this.votes = new VoteService(server, promises::await, calls);
         this.disk = config.disk();
@@ -141,14 +141,19 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
 
     /// Passes the leader's hold on to the replica.
     ///
-    /// @return whether the request is admitted, and can be handled without blocking
-    private boolean arrived(AppendEntriesRequestProto request) {
+    /// @return the replica, if the request is admitted and can be handled without blocking
+    private RaftServer.@Nullable Division arrived(AppendEntriesRequestProto request) {
         RatisLog log = log(request.getServerRequest());
         if (log == null || rejection(request.getServerRequest().getReplyId()) != null) {
-            return false;
+            return null;
         }
         log.follow(request.getLeaderTerm(), ExtensionFields.hold(request, System.nanoTime()));
-        return nonBlocking.test(request) && log.forks().isPlain(request);
+        RaftServer.Division replica = log.running();
+        return replica != null
+                        && NonBlockingAppends.test(replica, request)
+                        && log.forks().isPlain(request)
+                ? replica
+                : null;
     }
 
     private @Nullable RatisLog log(RaftRpcRequestProto request) {
@@ -267,12 +272,13 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
 
         /// @return false, with no effect, if the message would block or is not admitted
         boolean tryHandle(Q message) {
-            return !rejected
-                    && message instanceof AppendEntriesRequestProto request
-                    && arrived(request)
+            RaftServer.Division replica =
+                    !rejected && message instanceof AppendEntriesRequestProto request
+                            ? arrived(request)
+                            : null;
+            return replica != null
                     && gate.tryRunExclusively(
-                            ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
-                            () -> super.onMessage(message));
+                            replica.getMemberId().getGroupId(), () -> super.onMessage(message));
         }
 
         @Override

@@ -301,7 +301,12 @@ final class RatisLog implements ReplicatedLog {
 
     @Override
     public boolean hasFullFollower() {
-        return followers.live().values().stream().anyMatch(FollowerTap::isFull);
+        for (FollowerTap tap : followers.live().values()) {
+            if (tap.isFull()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -325,7 +330,7 @@ final class RatisLog implements ReplicatedLog {
     }
 
     /// @return null if the replica is not open yet, or has stopped
-    private RaftServer.@Nullable Division running() {
+    RaftServer.@Nullable Division running() {
         return stopped ? null : division;
     }
 

@@ -21,9 +21,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -33,6 +42,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +61,9 @@ final class AppendCoalescerIT {
                     most.accumulateAndGet(requests, Math::max);
                 }
             };
+
+    @AutoClose("shutdownNow")
+    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
 
     @Test
     void entriesOfSeveralGroupsShareAMessage() {
@@ -146,11 +159,13 @@ final class AppendCoalescerIT {
 
     @Test
     void notifiesCallbacksAndRejectsOffersAfterStreamEnds() throws Exception {
-        Server server = endingAtItsFirstMessage();
+        Server server =
+                receiving((_, caller) -> caller.onError(Status.UNAVAILABLE.asRuntimeException()));
         PeerChannels channels = TestChannels.plain();
         ManagedChannel channel = channels.open("127.0.0.1:" + server.getPort());
         try {
-            AppendCoalescer appends = new AppendCoalescer(channel, channels::execute, metrics);
+            AppendCoalescer appends =
+                    new AppendCoalescer(channel, timers, System::nanoTime, metrics);
             CompletableFuture<Boolean> responded = new CompletableFuture<>();
             AppendCoalescer.Callback asker =
                     new AppendCoalescer.Callback() {
@@ -176,25 +191,69 @@ final class AppendCoalescerIT {
         }
     }
 
-    private static Server endingAtItsFirstMessage() throws IOException {
+    @Test
+    void noticesShareTheNextAppendOnlyWhileAppendsAreFrequent() throws Exception {
+        BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+        Server server = receiving((message, _) -> sizes.add(message.size()));
+        PeerChannels channels = TestChannels.plain();
+        ManagedChannel channel = channels.open("127.0.0.1:" + server.getPort());
+        try {
+            AtomicLong now = new AtomicLong();
+            AppendCoalescer appends = new AppendCoalescer(channel, timers, now::get, metrics);
+            AppendEntriesRequestProto request = AppendEntriesRequestProto.getDefaultInstance();
+            Callable<Integer> next =
+                    () -> sizes.poll(TestCluster.LONG.toSeconds(), TimeUnit.SECONDS);
+            await().atMost(TestCluster.LONG).until(() -> appends.offer(request, new Ignoring()));
+            assertThat(next.call()).isOne();
+            appends.offerNotice(request);
+            assertThat(next.call()).as("a notice after a lone append").isOne();
+
+            appends.offer(request, new Ignoring());
+            assertThat(next.call()).isOne();
+            appends.offerNotice(request);
+            timers.submit(() -> {}).get();
+            appends.offer(request, new Ignoring());
+            assertThat(next.call()).as("a notice and the next append").isEqualTo(2);
+
+            appends.offerNotice(request);
+            now.addAndGet(AppendCoalescer.LINGER_NANOS);
+            assertThat(next.call()).as("the notice of the last append").isOne();
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow().awaitTermination();
+            channels.close();
+        }
+    }
+
+    private static final class Ignoring implements AppendCoalescer.Callback {
+        @Override
+        public void onResponse(AppendEntriesReplyProto reply) {}
+
+        @Override
+        public void failPending() {}
+    }
+
+    private static Server receiving(BiConsumer<List<?>, StreamObserver<?>> receiver)
+            throws IOException {
         return NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(
                         ServerServiceDefinition.builder(AppendService.NAME)
                                 .addMethod(
                                         AppendService.METHOD,
-                                        ServerCalls.asyncBidiStreamingCall(
-                                                AppendCoalescerIT::ending))
+                                        ServerCalls.asyncBidiStreamingCall(caller ->
+                                                observer(message ->
+                                                        receiver.accept(message, caller))))
                                 .build())
                 .build()
                 .start();
     }
 
-    private static <Q> StreamObserver<Q> ending(StreamObserver<?> caller) {
+    private static <Q> StreamObserver<Q> observer(Consumer<Q> receiver) {
         return new StreamObserver<>() {
             @Override
             public void onNext(Q message) {
-                caller.onError(Status.UNAVAILABLE.asRuntimeException());
+                receiver.accept(message);
             }
 
             @Override

@@ -96,7 +96,7 @@ public final class Configurations extends ConfigurationManager {
     ///
     /// @param nextIndex the log's next index. If the entries have replaced others, it follows them
     public synchronized void appended(List<LogEntryProto> entries, long nextIndex) {
-        if (logged.isEmpty() && entries.stream().noneMatch(LogEntryProto::hasConfigurationEntry)) {
+        if (logged.isEmpty() && !hasConfiguration(entries)) {
             return;
         }
         logged.subMap(entries.getFirst().getIndex(), true, entries.getLast().getIndex(), true)
@@ -107,6 +107,15 @@ public final class Configurations extends ConfigurationManager {
             }
         }
         truncated(nextIndex);
+    }
+
+    private static boolean hasConfiguration(List<LogEntryProto> entries) {
+        for (LogEntryProto entry : entries) {
+            if (entry.hasConfigurationEntry()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Records that the log has no entry from this index on.

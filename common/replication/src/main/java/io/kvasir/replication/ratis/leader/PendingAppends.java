@@ -64,6 +64,9 @@ public final class PendingAppends {
     private final ReplicationMetrics metrics;
     private final ConcurrentHashMap<Long, Append> byCallId = new ConcurrentHashMap<>();
 
+    /// The term of the last applied entry. Used only within turns.
+    private long reachedTerm;
+
     public PendingAppends(GroupId group, long lostWaitNanos, ReplicationMetrics metrics) {
         this.group = group;
         this.lostWaitNanos = lostWaitNanos;
@@ -108,6 +111,11 @@ public final class PendingAppends {
     /// Records that an entry of this term was applied. Pending appends of earlier terms never will
     /// be.
     public void reachedTerm(long term) {
+        // A replica that has applied a term appends in no earlier one.
+        if (term == reachedTerm) {
+            return;
+        }
+        reachedTerm = term;
         endAll(
                 append -> append.term != 0 && append.term < term,
                 append ->

@@ -7,10 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -25,6 +27,10 @@ import org.slf4j.LoggerFactory;
 /// A sender of coalesced appends to one server (decision 38). Small requests of all groups share
 /// one stream, and each message carries all requests queued at that moment. It is only an
 /// optimization: a request that it declines or fails to deliver goes over its group's own stream.
+///
+/// A commit notice shares the next append's message if one is likely to follow soon. While appends
+/// are less than `LINGER_NANOS` apart, the stream is *busy*, and notices only queue up. They leave
+/// with the next append, or when that time has passed without one. Otherwise they leave at once.
 @SuppressWarnings("ReferenceEquality") // calls are compared by identity
 public final class AppendCoalescer {
     private static final Logger LOG = LoggerFactory.getLogger(AppendCoalescer.class);
@@ -36,6 +42,9 @@ public final class AppendCoalescer {
     private static final int QUEUED_BYTES_MAX = 1 << 20;
 
     private static final int IN_FLIGHT_MAX = 16_384;
+
+    /// The longest delay of a commit notice, and so of the reads that wait for it.
+    public static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /// The delay after a stream ends. A server of the first release ends every stream immediately.
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -49,7 +58,8 @@ public final class AppendCoalescer {
     }
 
     private final Channel channel;
-    private final Executor thread;
+    private final ScheduledExecutorService thread;
+    private final LongSupplier nanos;
     private final ReplicationMetrics metrics;
     private final Consumer<List<AppendEntriesRequestProto>> flusher;
     private final AtomicBoolean flushing = new AtomicBoolean();
@@ -62,10 +72,23 @@ public final class AppendCoalescer {
 
     private long nextNumber;
     private @Nullable Call call;
-    private long backoffUntilNanos = System.nanoTime();
+    private long backoffUntilNanos;
+
+    /// When the last message with an append was sent.
+    private long appendedNanos;
+
+    /// While it is set, a timer will call `endBusy`.
+    private boolean isBusy;
 
     /// @param thread the network thread that serves the channel
-    public AppendCoalescer(Channel channel, Executor thread, ReplicationMetrics metrics) {
+    public AppendCoalescer(
+            Channel channel,
+            ScheduledExecutorService thread,
+            LongSupplier nanos,
+            ReplicationMetrics metrics) {
+        this.nanos = nanos;
+        this.backoffUntilNanos = nanos.getAsLong();
+        this.appendedNanos = backoffUntilNanos - LINGER_NANOS;
         this.channel = channel;
         this.thread = thread;
         this.metrics = metrics;
@@ -100,6 +123,9 @@ public final class AppendCoalescer {
             }
             unsent.add(new Numbered<>(nextNumber++, request));
             unsentBytes += bytes;
+            if (callback == null && isBusy) {
+                return true;
+            }
         }
         BatchScope.gather(flusher, request);
         return true;
@@ -115,7 +141,7 @@ public final class AppendCoalescer {
     }
 
     private boolean hasCapacity() {
-        if (call == null && System.nanoTime() - backoffUntilNanos >= 0) {
+        if (call == null && nanos.getAsLong() - backoffUntilNanos >= 0) {
             Call begun = new Call();
             call = begun;
             begun.begin();
@@ -138,8 +164,34 @@ public final class AppendCoalescer {
             if (unsentAppends > 0) {
                 metrics.appendsSent(unsentAppends);
                 unsentAppends = 0;
+                noteAppend();
             }
             open.send(message);
+        }
+    }
+
+    private void noteAppend() {
+        long now = nanos.getAsLong();
+        if (!isBusy && now - appendedNanos < LINGER_NANOS) {
+            isBusy = tryEndBusyAfter(LINGER_NANOS);
+        }
+        appendedNanos = now;
+    }
+
+    private synchronized void endBusy() {
+        long leftNanos = appendedNanos + LINGER_NANOS - nanos.getAsLong();
+        isBusy = leftNanos > 0 && tryEndBusyAfter(leftNanos);
+        if (!isBusy) {
+            flush();
+        }
+    }
+
+    private boolean tryEndBusyAfter(long delayNanos) {
+        try {
+            var _ = thread.schedule(this::endBusy, delayNanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RejectedExecutionException closing) {
+            return false;
         }
     }
 
@@ -154,7 +206,7 @@ public final class AppendCoalescer {
                 return;
             }
             call = null;
-            backoffUntilNanos = System.nanoTime() + BACKOFF_NANOS;
+            backoffUntilNanos = nanos.getAsLong() + BACKOFF_NANOS;
             lost = List.copyOf(pending.values());
             pending.clear();
             unsent.clear();

@@ -5,18 +5,18 @@ import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.SharedThreads;
+import org.apache.ratis.server.impl.FollowerLog;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,19 +53,16 @@ public final class AppendService {
 
     private static final Logger LOG = LoggerFactory.getLogger(AppendService.class);
 
-    private final Predicate<AppendEntriesRequestProto> isNonBlocking;
+    private final Function<AppendEntriesRequestProto, RaftServer.@Nullable Division> replicas;
     private final GroupGate gate;
-    private final Supplier<RaftServer> server;
 
-    /// @param isNonBlocking whether a request is addressed to this replica, and can be handled now
-    ///   without blocking
+    /// @param replicas returns the replica that a request is addressed to; null unless it can
+    ///   handle the request now, without blocking
     public AppendService(
-            Predicate<AppendEntriesRequestProto> isNonBlocking,
-            GroupGate gate,
-            Supplier<RaftServer> server) {
-        this.isNonBlocking = isNonBlocking;
+            Function<AppendEntriesRequestProto, RaftServer.@Nullable Division> replicas,
+            GroupGate gate) {
+        this.replicas = replicas;
         this.gate = gate;
-        this.server = server;
     }
 
     static boolean isDeclined(AppendEntriesReplyProto reply) {
@@ -98,34 +95,35 @@ public final class AppendService {
 
         private void take(Numbered<AppendEntriesRequestProto> numbered) {
             AppendEntriesRequestProto request = numbered.message();
-            if (request.getEntriesCount() == 0) {
-                var _ = tryRun(request, () -> commit(request));
-            } else if (!tryRun(request, () -> append(numbered.number(), request))) {
+            boolean isNotice = request.getEntriesCount() == 0;
+            RaftServer.Division replica = replicas.apply(request);
+            boolean isTaken =
+                    replica != null
+                            && gate.tryRunExclusively(
+                                    replica.getMemberId().getGroupId(),
+                                    isNotice
+                                            ? () -> commit(replica, request)
+                                            : () -> append(replica, numbered.number(), request));
+            if (!isTaken && !isNotice) {
                 respond(numbered.number(), DECLINED);
             }
         }
 
-        private boolean tryRun(AppendEntriesRequestProto request, Runnable handler) {
-            return isNonBlocking.test(request)
-                    && gate.tryRunExclusively(
-                            ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()),
-                            handler);
-        }
-
         /// Stays on this thread: raising the commit index takes only locks that an append takes.
-        private void commit(AppendEntriesRequestProto notice) {
+        private void commit(RaftServer.Division replica, AppendEntriesRequestProto notice) {
             Probe.COMMIT_NOTICE_ARRIVED.reached();
             try {
-                var _ = SharedThreads.here(() -> server.get().appendEntriesAsync(notice));
-            } catch (IOException | RuntimeException e) {
+                FollowerLog.commit(replica, notice);
+            } catch (RuntimeException e) {
                 LOG.debug("a commit notice was not taken", e);
             }
         }
 
-        private void append(long number, AppendEntriesRequestProto request) {
+        private void append(
+                RaftServer.Division replica, long number, AppendEntriesRequestProto request) {
             try {
                 var _ =
-                        server.get()
+                        ((RaftServerAsynchronousProtocol) replica)
                                 .appendEntriesAsync(request)
                                 .whenComplete((reply, failure) ->
                                         respond(number, failure == null ? reply : DECLINED));

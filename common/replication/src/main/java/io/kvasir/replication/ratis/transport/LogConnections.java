@@ -27,7 +27,7 @@ public final class LogConnections implements AutoCloseable {
             EventLoop thread = channels.thread();
             this.address = address;
             this.channel = channels.open(address, thread);
-            this.appends = new AppendCoalescer(channel, thread, metrics);
+            this.appends = new AppendCoalescer(channel, thread, System::nanoTime, metrics);
             this.liveness = new Liveness(channel);
         }
 

@@ -1,42 +1,22 @@
 package io.kvasir.replication.ratis.transport;
 
-import java.io.IOException;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SharedLog;
-import org.apache.ratis.util.ProtoUtils;
 
 /// A predicate for the append requests that a replica can accept without blocking on the disk. The
 /// replica must be a follower in the request's term, so that no metadata needs a sync, and its
 /// write queue must have space for the whole request.
-public final class NonBlockingAppends implements Predicate<AppendEntriesRequestProto> {
+public final class NonBlockingAppends {
     // Far below half the capacity of a log's write queue.
     public static final int BYTES_MAX = 512 << 10;
     public static final int ENTRIES_MAX = 128;
 
-    private final Supplier<RaftServer> server;
+    private NonBlockingAppends() {}
 
-    public NonBlockingAppends(Supplier<RaftServer> server) {
-        this.server = server;
-    }
-
-    /// @param request a request to a group that is open on this server
-    @Override
-    public boolean test(AppendEntriesRequestProto request) {
+    public static boolean test(RaftServer.Division replica, AppendEntriesRequestProto request) {
         if (request.getEntriesCount() > ENTRIES_MAX || request.getSerializedSize() > BYTES_MAX) {
-            return false;
-        }
-        RaftServer.Division replica;
-        try {
-            replica =
-                    server.get()
-                            .getDivision(
-                                    ProtoUtils.toRaftGroupId(
-                                            request.getServerRequest().getRaftGroupId()));
-        } catch (IOException notHere) {
             return false;
         }
         DivisionInfo info = replica.getInfo();

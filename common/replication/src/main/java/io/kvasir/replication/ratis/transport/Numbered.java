@@ -2,6 +2,8 @@ package io.kvasir.replication.ratis.transport;
 
 import com.google.errorprone.annotations.Immutable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -9,10 +11,17 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ExtensionRegistryLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.Marshaller;
 
 /// A Ratis request or response in a batch, with the number that correlates the two.
 public record Numbered<M extends MessageLite>(long number, M message) {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /// Only network threads parse these messages.
+    private static final ThreadLocal<byte[]> BUFFERS =
+            ThreadLocal.withInitial(() -> new byte[BUFFER_BYTES]);
+
     /// The wire format is a sequence of a varint number, a varint length and the message.
     static <M extends MessageLite> Marshaller<List<Numbered<M>>> marshaller(Parser<M> parser) {
         return new Sequence<>(parser);
@@ -37,9 +46,28 @@ public record Numbered<M extends MessageLite>(long number, M message) {
             return bytes;
         }
 
+        /// Parsing copies what it keeps, so a small message needs no array of its own.
+        @Override
+        public List<Numbered<M>> parse(InputStream stream) {
+            try {
+                if (!(stream instanceof KnownLength) || stream.available() > BUFFER_BYTES) {
+                    return ArrayMarshaller.super.parse(stream);
+                }
+                byte[] buffer = BUFFERS.get();
+                return decode(
+                        CodedInputStream.newInstance(
+                                buffer, 0, stream.readNBytes(buffer, 0, stream.available())));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         @Override
         public List<Numbered<M>> decode(byte[] bytes) throws IOException {
-            CodedInputStream in = CodedInputStream.newInstance(bytes);
+            return decode(CodedInputStream.newInstance(bytes));
+        }
+
+        private List<Numbered<M>> decode(CodedInputStream in) throws IOException {
             List<Numbered<M>> all = new ArrayList<>();
             while (!in.isAtEnd()) {
                 long number = in.readUInt64();

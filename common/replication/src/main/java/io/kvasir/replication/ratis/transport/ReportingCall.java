@@ -4,6 +4,7 @@ import io.kvasir.model.cluster.DiskPressure;
 import io.kvasir.replication.LocalDisk;
 import io.kvasir.replication.SnapshotProgress;
 import io.kvasir.replication.progress.FollowerReport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -56,7 +57,11 @@ public final class ReportingCall<Q, A> extends SimpleForwardingServerCall<Q, A> 
                             : ExtensionFields.with(reply, ofDisk);
             case Numbered<?> one ->
                     new Numbered<>(one.number(), (MessageLite) marked(one.message(), ofDisk));
-            case List<?> all -> all.stream().map(each -> marked(each, ofDisk)).toList();
+            case List<?> all -> {
+                List<Object> marked = new ArrayList<>(all);
+                marked.replaceAll(each -> marked(each, ofDisk));
+                yield marked;
+            }
             default -> message;
         };
     }

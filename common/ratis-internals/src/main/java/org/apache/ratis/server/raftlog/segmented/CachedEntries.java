@@ -23,7 +23,8 @@ public final class CachedEntries {
     /// @param upTo the last index; it must be in the file
     public static void release(RaftLog log, long from, long upTo) {
         SegmentedRaftLogCache cache = SharedLog.segments(log).getRaftLogCache();
-        for (long index = Math.max(from, cache.getStartIndex()); index <= upTo; index++) {
+        long first = from == upTo ? from : Math.max(from, cache.getStartIndex());
+        for (long index = first; index <= upTo; index++) {
             LogSegment segment = cache.getSegment(index);
             LogRecord record = segment == null ? null : segment.getLogRecord(index);
             if (record != null) {
@@ -80,7 +81,7 @@ public final class CachedEntries {
     /// @return empty if the first entry is not cached or not in the log
     public static List<LogEntryProto> onHeap(RaftLog log, long first, int bytesMax) {
         SegmentedRaftLogCache cache = SharedLog.segments(log).getRaftLogCache();
-        List<LogEntryProto> entries = new ArrayList<>();
+        List<LogEntryProto> entries = new ArrayList<>(1);
         int bytes = 0;
         for (LogEntryProto next = at(cache, first);
                 next != null && bytes < bytesMax;

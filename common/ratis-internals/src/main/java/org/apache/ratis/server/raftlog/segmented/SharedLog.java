@@ -130,12 +130,9 @@ public final class SharedLog implements RaftLog {
                 allDuplicates && !Safeguard.REPEATED_APPEND_SYNC.isOff()
                         ? List.of(worker.flush())
                         : appended;
-        return entries.isEmpty()
-                ? durable
-                : backpressure
-                        .delay(this)
-                        .map(delay -> Stream.concat(durable.stream(), Stream.of(delay)).toList())
-                        .orElse(durable);
+        CompletableFuture<Long> delay =
+                entries.isEmpty() ? null : backpressure.delay(this).orElse(null);
+        return delay == null ? durable : Stream.concat(durable.stream(), Stream.of(delay)).toList();
     }
 
     /// Appends a leader's configuration, which takes effect at once.

@@ -319,8 +319,8 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
         entry.proto.writeTo(encoder);
         encoder.flush();
         checksum.reset();
-        checksum.update(out.slice(start, length));
-        out.position(start + length).putInt((int) checksum.getValue());
+        checksum.update(out.position(start).limit(start + length));
+        out.limit(out.capacity()).putInt((int) checksum.getValue());
         lastWritten = entry.getEndIndex();
         written.add(entry);
         return true;
