@@ -44,6 +44,14 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length == 0;
     }
 
+    /// Returns the four bytes from an index as a big-endian number.
+    public int intAt(int index) {
+        return array[index] << 24
+                | (array[index + 1] & 0xFF) << 16
+                | (array[index + 2] & 0xFF) << 8
+                | (array[index + 3] & 0xFF);
+    }
+
     public boolean startsWith(Bytes prefix) {
         return array.length >= prefix.array.length
                 && Arrays.equals(

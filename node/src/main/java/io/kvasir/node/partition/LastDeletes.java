@@ -18,13 +18,16 @@ public final class LastDeletes {
     /// about five times per second, as if each of its items had been deleted that often.
     private static final int SLOTS = 1 << 10;
 
+    /// States share the rows of slots that an entry does not change.
+    private static final int ROW_SLOTS = 32;
+
     private static final int MIX = 0x9E3779B9;
 
     private final long latest;
     private final long others;
-    private final long @Nullable [] slots;
+    private final long @Nullable [][] slots;
 
-    private LastDeletes(long latest, long others, long @Nullable [] slots) {
+    private LastDeletes(long latest, long others, long @Nullable [][] slots) {
         this.latest = latest;
         this.others = others;
         this.slots = slots;
@@ -42,7 +45,8 @@ public final class LastDeletes {
 
     /// @param key an item's global key
     public long of(Bytes key) {
-        return slots == null ? others : slots[slot(key)];
+        int slot = slot(key);
+        return slots == null ? others : slots[slot / ROW_SLOTS][slot % ROW_SLOTS];
     }
 
     /// Returns the bounds after an entry.
@@ -66,13 +70,27 @@ public final class LastDeletes {
         return removed.isEmpty() ? this : without(removed, entry.hybridTime());
     }
 
+    @SuppressWarnings("ReferenceEquality") // a shared row is copied once
     private LastDeletes without(List<Bytes> storeKeys, long time) {
-        long[] next = slots == null ? new long[SLOTS] : slots.clone();
-        if (slots == null) {
-            Arrays.fill(next, others);
+        long[][] before = slots == null ? filled(others) : slots;
+        long[][] next = before.clone();
+        for (Bytes key : storeKeys) {
+            int slot = slot(Space.inner(key));
+            int row = slot / ROW_SLOTS;
+            if (next[row] == before[row]) {
+                next[row] = before[row].clone();
+            }
+            next[row][slot % ROW_SLOTS] = time;
         }
-        storeKeys.forEach(key -> next[slot(Space.inner(key))] = time);
         return new LastDeletes(time, others, next);
+    }
+
+    private static long[][] filled(long time) {
+        long[] row = new long[ROW_SLOTS];
+        Arrays.fill(row, time);
+        long[][] rows = new long[SLOTS / ROW_SLOTS][];
+        Arrays.fill(rows, row);
+        return rows;
     }
 
     private static int slot(Bytes key) {
@@ -84,7 +102,7 @@ public final class LastDeletes {
         return other instanceof LastDeletes that
                 && latest == that.latest
                 && others == that.others
-                && Arrays.equals(slots, that.slots);
+                && Arrays.deepEquals(slots, that.slots);
     }
 
     @Override

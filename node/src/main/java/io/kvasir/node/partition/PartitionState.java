@@ -48,7 +48,7 @@ public record PartitionState(
         SequencedMap<PartitionId, SplitManifest> splits,
         Optional<Merging> merging)
         implements PartitionStateBuilder.With {
-    private static final int BYTES_EXPECTED = 64;
+    private static final int BYTES_EXPECTED = 40;
     private static final Bytes APPLIED = meta("applied");
     static final Bytes DROPPED = meta("dropped/");
     private static final Bytes SPLIT = meta("split/");
@@ -124,7 +124,7 @@ public record PartitionState(
     }
 
     public boolean isDropped(KeyspaceId keyspace) {
-        return tables.dropped().contains(keyspace.value());
+        return !tables.dropped().isEmpty() && tables.dropped().contains(keyspace.value());
     }
 
     /// Whether the range includes any key of a table.
@@ -339,7 +339,7 @@ public record PartitionState(
 
     /// A lock copied by a merge is counted only once the range includes it.
     private static boolean isLockWithin(KeyRange owned, Bytes storeKey) {
-        return LockRecord.isLockKey(storeKey) && owned.contains(Space.inner(storeKey));
+        return LockRecord.isLockKey(storeKey) && Space.isWithin(owned, storeKey);
     }
 
     /// Returns the neighbour's range if `next` is the first state to include it, or else null.

@@ -17,8 +17,13 @@ import java.util.function.ToLongFunction;
 /// @param mutations the store mutations, ending with the new position; must be written atomically
 /// @param ignored the reason why the entry has no effect; empty if it takes effect
 public record Transition(PartitionState state, List<Mutation> mutations, Optional<String> ignored) {
-    public Transition {
-        mutations = List.copyOf(mutations);
+    /// Decodes and applies an entry.
+    public static Transition apply(
+            PartitionState state,
+            LogPosition position,
+            Bytes bytes,
+            ToLongFunction<KeyRange> locksWithin) {
+        return apply(state, position, Entry.decode(bytes), locksWithin);
     }
 
     /// Applies an entry. It takes effect only on the state that it was evaluated on: in the same
@@ -28,9 +33,8 @@ public record Transition(PartitionState state, List<Mutation> mutations, Optiona
     public static Transition apply(
             PartitionState state,
             LogPosition position,
-            Bytes bytes,
+            Entry entry,
             ToLongFunction<KeyRange> locksWithin) {
-        Entry entry = Entry.decode(bytes);
         if (entry.term() != position.term() && !Safeguard.TERM_CHECK.isOff()) {
             return ignored(
                     state,

@@ -10,6 +10,7 @@ import io.kvasir.node.partition.log.Overlay;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -55,6 +56,16 @@ final class EntryChain {
     final Overlay overlay = new Overlay();
     private final CountTracker counting;
     private final LedPartition partition;
+
+    /// The records that the latest evaluation on a `cachedView` has not found in the cache.
+    private final Set<Bytes> misses = new LinkedHashSet<>();
+
+    // Every operation uses these, so they are created once.
+    private final Function<Bytes, @Nullable Bytes> all = this::get;
+    private final Function<Bytes, @Nullable Bytes> cache = this::cached;
+    private final Function<Bytes, @Nullable Bytes> allCached = this::getCached;
+    private final CountTracker.ItemLookup heads = this::head;
+    private final CountTracker.ItemLookup cachedHeads = this::cachedHead;
 
     /// Operations to evaluate again, by the number of the entry that took no effect.
     final SequencedMap<Long, List<Submission.Operation>> retries = new TreeMap<>();
@@ -105,37 +116,48 @@ final class EntryChain {
     /// Returns the view for one evaluation: the store as it will be once all earlier mutations are
     /// applied.
     Function<Bytes, @Nullable Bytes> view(PartitionState state) {
-        return counted(state, this::get);
+        return counted(state, all);
     }
 
     /// Like `view`, but never reads the disk. A record that is not cached appears absent and is
     /// added to `misses`, which makes the evaluation void.
-    Function<Bytes, @Nullable Bytes> cachedView(PartitionState state, Set<Bytes> misses) {
-        Function<Bytes, @Nullable Bytes> cache =
-                key -> {
-                    Lookup lookup = partition.look(key, Tier.CACHE);
-                    if (lookup instanceof Lookup.NotCached) {
-                        misses.add(key);
-                    }
-                    return lookup instanceof Lookup.Found(Bytes value) ? value : null;
-                };
-        return counted(state, key -> overlay.get(key, cache));
+    Function<Bytes, @Nullable Bytes> cachedView(PartitionState state) {
+        if (!misses.isEmpty()) {
+            misses.clear();
+        }
+        return counted(state, allCached);
+    }
+
+    /// Valid until the next `cachedView`.
+    Set<Bytes> misses() {
+        return misses;
+    }
+
+    private @Nullable Bytes getCached(Bytes key) {
+        return overlay.get(key, cache);
+    }
+
+    private @Nullable Bytes cached(Bytes key) {
+        Lookup lookup = partition.look(key, Tier.CACHE);
+        if (lookup instanceof Lookup.NotCached) {
+            misses.add(key);
+        }
+        return lookup instanceof Lookup.Found(Bytes value) ? value : null;
     }
 
     /// Adds to `misses` the items that counting these mutations would read from the disk.
-    void addCountingMisses(PartitionState state, List<Mutation> mutations, Set<Bytes> misses) {
+    void addCountingMisses(PartitionState state, List<Mutation> mutations) {
         if (state.tables().counted()) {
-            counting.lookUpSizes(
-                    state.range(),
-                    mutations,
-                    (key, tier) -> {
-                        if (tier == Tier.CACHE) {
-                            return head(key, tier);
-                        }
-                        misses.add(key);
-                        return Lookup.NotCached.INSTANCE;
-                    });
+            counting.lookUpSizes(state.range(), mutations, cachedHeads);
         }
+    }
+
+    private Lookup cachedHead(Bytes key, Tier tier) {
+        if (tier == Tier.CACHE) {
+            return head(key, tier);
+        }
+        misses.add(key);
+        return Lookup.NotCached.INSTANCE;
     }
 
     private Function<Bytes, @Nullable Bytes> counted(
@@ -154,8 +176,8 @@ final class EntryChain {
     /// Adds the mutations of the latest evaluation.
     void add(long entry, PartitionState state, List<Mutation> mutations) {
         if (state.tables().counted()) {
-            counting.count(state.range(), mutations, this::head);
-            counting.countIndexes(state, mutations, this::get);
+            counting.count(state.range(), mutations, heads);
+            counting.countIndexes(state, mutations, all);
         }
         add(entry, mutations);
     }
@@ -192,7 +214,7 @@ final class EntryChain {
         if (system) {
             counting.forgetSums();
         }
-        List<Mutation> records = counting.records(state.range(), this::get);
+        List<Mutation> records = counting.records(state.range(), all);
         add(entry, records);
         return records;
     }

@@ -16,7 +16,6 @@ import io.kvasir.node.proposer.Submission.Operation;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.replication.ReplicatedLog;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -221,12 +220,11 @@ final class EntryComposer {
     /// @return null if the operation waits for its records to be read from the disk
     private Commands.@Nullable Result evaluateIfCached(
             Operation operation, long version, EntryChain chain, PartitionState state) {
-        Set<Bytes> misses = new LinkedHashSet<>();
+        Set<Bytes> misses = chain.misses();
         Commands.Result evaluation = null;
         try {
-            evaluation =
-                    evaluate(operation, version, chain, state, chain.cachedView(state, misses));
-            chain.addCountingMisses(state, evaluation.mutations(), misses);
+            evaluation = evaluate(operation, version, chain, state, chain.cachedView(state));
+            chain.addCountingMisses(state, evaluation.mutations());
         } catch (RuntimeException e) {
             // Records that were not cached appeared absent, so the evaluation may have failed on a
             // state that cannot really occur. It is repeated once they are loaded.

@@ -74,14 +74,16 @@ final class EntryInvariants {
         if (!Space.ITEM.holds(storeKey) && !Space.TXN.holds(storeKey)) {
             return;
         }
-        Bytes key = Space.inner(storeKey);
         boolean isOwned =
-                state.range().contains(key)
+                Space.isWithin(state.range(), storeKey)
                         || (state.merging().orElse(null) instanceof Merging.Receiving receiving
-                                && receiving.range().contains(key));
+                                && Space.isWithin(receiving.range(), storeKey));
         if (!isOwned) {
             throw Invariant.KEY_OWNERSHIP.violated(
-                    "key " + GlobalKey.shown(key) + " is outside " + state.range());
+                    "key "
+                            + GlobalKey.shown(Space.inner(storeKey))
+                            + " is outside "
+                            + state.range());
         }
     }
 

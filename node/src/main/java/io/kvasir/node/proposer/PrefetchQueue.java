@@ -5,6 +5,7 @@ import io.kvasir.node.proposer.Submission.Operation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class PrefetchQueue {
 
     /// Whether an earlier operation on one of its items must be evaluated first.
     boolean isBehindAnother(Operation operation) {
-        return !items.isEmpty() && operation.command.keys().stream().anyMatch(items::containsKey);
+        return !items.isEmpty() && !Collections.disjoint(items.keySet(), operation.command.keys());
     }
 
     int size() {

@@ -11,6 +11,7 @@ import io.kvasir.node.partition.command.LeaderCommand;
 import io.kvasir.node.partition.command.LoadCommand;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.proposer.EntryChain.Evaluated;
 import io.kvasir.node.proposer.EntryChain.InFlight;
 import io.kvasir.node.proposer.Submission.Operation;
@@ -22,7 +23,9 @@ import io.kvasir.replication.Leadership;
 import io.kvasir.replication.Outcome;
 import io.kvasir.replication.ReplicatedLog;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -98,15 +101,32 @@ public final class Proposer {
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+    private final Runnable turns = this::turns;
+    private final Runnable loop = this::runTurns;
+
+    /// The entries without a result, oldest first. Guarded by itself.
+    private final Queue<Appended> unresolved = new ArrayDeque<>(4);
+
     private final IndexBacklogs indexBacklogs = new IndexBacklogs();
     private volatile boolean leading;
     private volatile DiskAdmission space = DiskAdmission.NONE;
     private @Nullable EntryChain chain;
 
     /// An entry in the log.
-    ///
-    /// @param batch its number in the chain's pacer
-    private record Appended(InFlight inFlight, long batch, int bytes) {}
+    private static final class Appended {
+        final InFlight inFlight;
+
+        /// Its number in the chain's pacer.
+        final long batch;
+
+        final byte[] bytes;
+
+        Appended(InFlight inFlight, long batch, byte[] bytes) {
+            this.inFlight = inFlight;
+            this.batch = batch;
+            this.bytes = bytes;
+        }
+    }
 
     /// A message to the loop from another thread.
     private sealed interface Event {
@@ -170,9 +190,13 @@ public final class Proposer {
         return submitted(commands, deadlineNanos, wait)
                 .thenApply(reply ->
                         new WriteOutcomes(
-                                reply.outcomes().stream().map(WriteOutcome.class::cast).toList(),
+                                ofWrites(reply.outcomes()),
                                 reply.appliedIndex(),
                                 reply.replicationNanos()));
+    }
+
+    private static List<WriteOutcome> ofWrites(List<CommandOutcome> outcomes) {
+        return Arrays.asList(outcomes.toArray(new WriteOutcome[0]));
     }
 
     /// @return completes with the step's outcome, never exceptionally
@@ -307,6 +331,19 @@ public final class Proposer {
         return indexBacklogs;
     }
 
+    /// Equals `Entry.decode`, but does not copy an entry that this proposer has built. The log
+    /// hands back the same array while it has the entry in memory.
+    @SuppressWarnings("ReferenceEquality")
+    public Entry decode(Bytes bytes) {
+        Appended oldest;
+        synchronized (unresolved) {
+            oldest = unresolved.peek();
+        }
+        return oldest != null && oldest.bytes == bytes.array()
+                ? oldest.inFlight.entry()
+                : Entry.decode(bytes);
+    }
+
     public int waiting() {
         return queue.size();
     }
@@ -318,7 +355,7 @@ public final class Proposer {
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            pool.execute(() -> run(this::turns));
+            pool.execute(loop);
         }
     }
 
@@ -333,6 +370,10 @@ public final class Proposer {
                 schedule();
             }
         }
+    }
+
+    private void runTurns() {
+        run(turns);
     }
 
     private void turns() {
@@ -444,7 +485,7 @@ public final class Proposer {
             // the process would not help, because the next leader would evaluate the same work.
             partition.report(violation);
             onResolved(
-                    new Appended(inFlight, 0, 0),
+                    new Appended(inFlight, 0, new byte[0]),
                     new AppendResult.Rejected("its entry violates an invariant"));
             return;
         }
@@ -453,7 +494,10 @@ public final class Proposer {
         long batch =
                 current.pacer.begin(inFlight.proposedAtNanos(), inFlight.operations().size(), full);
         current.bytesInFlight += bytes.length;
-        Appended appended = new Appended(inFlight, batch, bytes.length);
+        Appended appended = new Appended(inFlight, batch, bytes);
+        synchronized (unresolved) {
+            unresolved.add(appended);
+        }
         metrics.batchOperations.record(inFlight.operations().size());
         metrics.entryBytes.record(bytes.length);
         var _ =
@@ -471,8 +515,11 @@ public final class Proposer {
     /// operations. It must not run anything else: evaluation may read the disk, and the callbacks
     /// of a system command may be slow.
     private void resolved(Appended appended, AppendResult result) {
+        synchronized (unresolved) {
+            unresolved.remove(appended);
+        }
         boolean alone =
-                appended.inFlight().system() == null && events.isEmpty() && !queue.hasArrivals();
+                appended.inFlight.system() == null && events.isEmpty() && !queue.hasArrivals();
         if (alone && scheduled.compareAndSet(false, true)) {
             run(() -> onResolved(appended, result));
         } else {
@@ -481,14 +528,16 @@ public final class Proposer {
     }
 
     private void onResolved(Appended appended, AppendResult result) {
-        InFlight inFlight = appended.inFlight();
+        InFlight inFlight = appended.inFlight;
         EntryChain current = inFlight.chain();
         current.inFlight--;
-        current.bytesInFlight -= appended.bytes();
-        current.pacer.end(appended.batch());
+        current.bytesInFlight -= appended.bytes.length;
+        current.pacer.end(appended.batch);
         current.waits = false;
         long tookNanos = clock.nanos().getAsLong() - inFlight.proposedAtNanos();
-        inFlight.operations().forEach(each -> each.operation().replicated(tookNanos));
+        for (Evaluated each : inFlight.operations()) {
+            each.operation().replicated(tookNanos);
+        }
         switch (result) {
             case AppendResult.Committed(var position, Outcome.Applied _) -> {
                 metrics.commit.record(tookNanos, TimeUnit.NANOSECONDS);

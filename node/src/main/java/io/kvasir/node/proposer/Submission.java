@@ -9,7 +9,6 @@ import io.kvasir.node.partition.evaluation.Commands;
 import io.kvasir.node.partition.evaluation.LockQueue;
 import io.kvasir.node.queue.FairQueue;
 import io.kvasir.runtime.trace.Trace;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +23,10 @@ final class Submission {
     record Reply(List<CommandOutcome> outcomes, long appliedIndex, long replicationNanos) {}
 
     private final CompletableFuture<Reply> reply = new CompletableFuture<>();
-    private final @Nullable CommandOutcome[] outcomes;
+
+    /// An element is null until its operation has completed.
+    private final CommandOutcome[] outcomes;
+
     private final List<Operation> operations;
     private final @Nullable Trace trace = Trace.current();
     private final @Nullable LockWait lockWait;
@@ -71,9 +73,11 @@ final class Submission {
                 return step.index().value();
             }
             List<Bytes> keys = command.startsWork() ? command.keys() : List.of();
-            return keys.isEmpty()
-                    ? FairQueue.PROTECTED
-                    : GlobalKey.keyspaceNumber(ByteBuffer.wrap(keys.getFirst().array()));
+            return keys.isEmpty() ? FairQueue.PROTECTED : keyspace(keys.getFirst());
+        }
+
+        private static int keyspace(Bytes key) {
+            return key.length() < GlobalKey.KEYSPACE_BYTES ? FairQueue.PROTECTED : key.intAt(0);
         }
 
         /// @return whether the operation now waits for a lock, so that its evaluation is void
@@ -135,12 +139,6 @@ final class Submission {
                 return;
             }
         }
-        List<CommandOutcome> all = new ArrayList<>(outcomes.length);
-        for (CommandOutcome each : Arrays.asList(outcomes)) {
-            if (each != null) {
-                all.add(each);
-            }
-        }
-        reply.complete(new Reply(all, appliedIndex, replicationNanos));
+        reply.complete(new Reply(Arrays.asList(outcomes), appliedIndex, replicationNanos));
     }
 }

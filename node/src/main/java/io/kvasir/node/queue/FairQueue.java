@@ -34,7 +34,7 @@ public final class FairQueue<T> {
 
     private static final class Lane<T> {
         final int keyspace;
-        final ArrayDeque<T> items = new ArrayDeque<>();
+        final ArrayDeque<T> items = new ArrayDeque<>(2);
 
         /// The bytes left in the lane's turn; negative after an item larger than the rest.
         long credit = TURN_BYTES;
@@ -94,7 +94,7 @@ public final class FairQueue<T> {
     /// Charges a lane for the work that a removed item has caused, as far as it exceeds
     /// `ITEM_BYTES`. A lane that has become empty is not charged.
     public void charge(T item, long bytes) {
-        if (bytes > ITEM_BYTES) {
+        if (bytes > ITEM_BYTES && size > 0) {
             synchronized (this) {
                 Lane<T> lane = lanes.get(keyspace.applyAsInt(item));
                 if (lane != null) {

@@ -6,7 +6,6 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,7 +62,7 @@ public final class ChangeRings {
                 || key.length() <= GlobalKey.KEYSPACE_BYTES + GlobalKey.HASH_BYTES) {
             return;
         }
-        int keyspace = ByteBuffer.wrap(key.array()).getInt(1);
+        int keyspace = Space.keyspace(key);
         ChangeRing ring = rings.get(keyspace);
         if (ring != null) {
             ring.add(index, key);

@@ -5,8 +5,8 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.store.Mutation;
+import io.kvasir.node.store.Space;
 import io.kvasir.runtime.time.DueQueue;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +49,8 @@ final class DueTables {
             return;
         }
         queues.forEach((trigger, slot) -> {
-            for (Mutation mutation : mutations) {
-                schedule(trigger, slot.queue, mutation);
+            for (int i = 0; i < mutations.size(); i++) {
+                schedule(trigger, slot.queue, mutations.get(i));
             }
         });
     }
@@ -76,6 +76,6 @@ final class DueTables {
 
     /// The keyspace that follows a store key's space prefix.
     static KeyspaceId table(Bytes storeKey) {
-        return new KeyspaceId(ByteBuffer.wrap(storeKey.array()).getInt(1));
+        return new KeyspaceId(Space.keyspace(storeKey));
     }
 }

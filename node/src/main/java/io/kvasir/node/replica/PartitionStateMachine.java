@@ -12,6 +12,7 @@ import io.kvasir.node.partition.PartitionState;
 import io.kvasir.node.partition.SplitManifest;
 import io.kvasir.node.partition.Transition;
 import io.kvasir.node.partition.index.IndexFeeds;
+import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.maintenance.StrayEntries;
 import io.kvasir.node.partition.split.Splits;
 import io.kvasir.node.store.Mutation;
@@ -37,6 +38,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The Raft state machine of a partition, which applies the pure `Transition` to its store.
@@ -46,6 +49,7 @@ final class PartitionStateMachine implements StateMachine {
     private final PartitionStore store;
     private final SnapshotSource snapshots;
     private final FaultHandler faults;
+    private final ToLongFunction<KeyRange> locksWithin;
     private final AppliedIndex applied = new AppliedIndex();
     private final ChangeLogEnds changes = new ChangeLogEnds();
     private final DueTables dueTables = new DueTables();
@@ -67,6 +71,7 @@ final class PartitionStateMachine implements StateMachine {
     private volatile Runnable splitListener = () -> {};
     private volatile Runnable indexChangeListener = () -> {};
     private volatile Consumer<Bytes> scrubListener = _ -> {};
+    private volatile Function<Bytes, Entry> decoder = Entry::decode;
     private volatile @Nullable ReplicaImport copying;
 
     /// Guarded by `writing`.
@@ -81,6 +86,7 @@ final class PartitionStateMachine implements StateMachine {
         this.state = state;
         this.snapshots = snapshots;
         this.faults = faults;
+        this.locksWithin = range -> Splits.locksWithin(store, range);
         visible = state.applied().index();
         visibleDeletes = state.lastDeletes();
         applied.set(visible);
@@ -172,6 +178,11 @@ final class PartitionStateMachine implements StateMachine {
             callback.accept(missed);
             missed = null;
         }
+    }
+
+    /// Sets a replacement for `Entry.decode` that gives equal results.
+    void decodeBy(Function<Bytes, Entry> replacement) {
+        decoder = replacement;
     }
 
     /// Reports all later entries and snapshots to a tracker.
@@ -299,15 +310,14 @@ final class PartitionStateMachine implements StateMachine {
     }
 
     @Override
-    public Outcome apply(LogPosition position, Bytes entry) {
+    public Outcome apply(LogPosition position, Bytes bytes) {
+        Entry entry = decoder.apply(bytes);
         Transition transition;
         PartitionState before;
         boolean split;
         synchronized (writing) {
             before = state;
-            transition =
-                    Transition.apply(
-                            before, position, entry, range -> Splits.locksWithin(store, range));
+            transition = Transition.apply(before, position, entry, locksWithin);
             Optional<KeyRange> neighbour =
                     mergedFrom(before, transition.state())
                             .filter(_ -> StraySweeps.mayHoldAny(store, before));

@@ -97,6 +97,7 @@ public final class Replica implements LedPartition {
     }
 
     void start() {
+        machine.decodeBy(proposer::decode);
         machine.listen(changed -> {
             leadership = changed;
             if (changed.leader().isPresent()) {

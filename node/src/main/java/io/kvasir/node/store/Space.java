@@ -2,6 +2,7 @@ package io.kvasir.node.store;
 
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
+import java.util.Arrays;
 
 /// The key spaces of a partition's store. Every key begins with its space's prefix byte, which must
 /// never change. Snapshots are sent in prefix order, `META` first.
@@ -61,6 +62,22 @@ public enum Space {
     public KeyRange range(KeyRange range) {
         Bytes end = range.end();
         return new KeyRange(key(range.start()), end == null ? all().end() : key(end));
+    }
+
+    /// Whether a store key lies in a range once its prefix is stripped.
+    public static boolean isWithin(KeyRange range, Bytes key) {
+        Bytes end = range.end();
+        return compareInner(key, range.start()) >= 0 && (end == null || compareInner(key, end) < 0);
+    }
+
+    private static int compareInner(Bytes key, Bytes inner) {
+        return Arrays.compareUnsigned(
+                key.array(), 1, key.length(), inner.array(), 0, inner.length());
+    }
+
+    /// The number of the keyspace that follows a store key's prefix.
+    public static int keyspace(Bytes key) {
+        return key.intAt(1);
     }
 
     /// Strips the space prefix from a store key.

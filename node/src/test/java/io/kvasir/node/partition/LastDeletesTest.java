@@ -9,6 +9,7 @@ import io.kvasir.node.partition.transaction.LockRecord;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LastDeletesTest {
@@ -28,6 +29,23 @@ class LastDeletesTest {
         assertThat(after.of(OTHER)).isEqualTo(5);
         assertThat(after.latest()).isEqualTo(9);
         assertThat(before.of(DELETED)).isEqualTo(5);
+    }
+
+    @Test
+    void laterDeletionsLeaveEarlierBoundsUnchanged() {
+        List<Bytes> keys = IntStream.range(0, 100).mapToObj(i -> Bytes.utf8("key" + i)).toList();
+        LastDeletes before =
+                LastDeletes.ofAll(5)
+                        .after(entry(7, new Mutation.Delete(Space.ITEM.key(DELETED))), false);
+        Mutation[] all =
+                keys.stream()
+                        .map(key -> new Mutation.Delete(Space.ITEM.key(key)))
+                        .toArray(Mutation[]::new);
+
+        LastDeletes after = before.after(entry(9, all), false);
+
+        assertThat(keys).allMatch(key -> after.of(key) == 9 && before.of(key) < 9);
+        assertThat(after.of(DELETED)).isGreaterThanOrEqualTo(7);
     }
 
     @Test

@@ -151,7 +151,7 @@ public final class GlobalKey {
     }
 
     public static KeyspaceId keyspaceOf(Bytes key) {
-        return new KeyspaceId(ByteBuffer.wrap(key.array()).getInt());
+        return new KeyspaceId(key.intAt(0));
     }
 
     /// Returns the keyspace number of a key or range bound, or 0 if it is too short to have one.

@@ -1,7 +1,6 @@
 package io.kvasir.node.partition.count;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
@@ -10,13 +9,13 @@ import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.Tier;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +55,8 @@ public final class CountTracker {
     /// Sizes of the items that earlier evaluations wrote.
     private final ItemSizes sizes;
 
+    private final BiConsumer<Integer, LocalIndexSizes> indexChanges = this::addIndexChange;
+
     private int credit = CREDIT_MAX;
 
     /// @param sizes a cache that only this tracker modifies
@@ -86,8 +87,11 @@ public final class CountTracker {
     public void lookUpSizes(KeyRange owned, List<Mutation> mutations, ItemLookup items) {
         for (Mutation mutation : mutations) {
             Bytes key = mutation instanceof Mutation.Put put ? put.key() : deleted(mutation);
-            if (key != null && Space.ITEM.holds(key) && owned.contains(Space.inner(key))) {
-                seen.computeIfAbsent(key, _ -> before(key, items));
+            if (key != null
+                    && Space.ITEM.holds(key)
+                    && Space.isWithin(owned, key)
+                    && !seen.containsKey(key)) {
+                seen.put(key, before(key, items));
             }
         }
     }
@@ -115,14 +119,11 @@ public final class CountTracker {
     /// @param view the store as it will be once all earlier mutations are applied
     public void countIndexes(
             PartitionState state, List<Mutation> mutations, Function<Bytes, @Nullable Bytes> view) {
-        LocalIndexSizes.changed(
-                state.tables(),
-                state.range(),
-                mutations,
-                view,
-                (keyspace, change) ->
-                        changes.merge(
-                                keyspace, new TableCount(0, 0, 0, 0, change), TableCount::plus));
+        LocalIndexSizes.changed(state.tables(), state.range(), mutations, view, indexChanges);
+    }
+
+    private void addIndexChange(int keyspace, LocalIndexSizes change) {
+        changes.merge(keyspace, new TableCount(0, 0, 0, 0, change), TableCount::plus);
     }
 
     /// Clearing a `HashMap` takes time proportional to its peak size, so a large one is replaced.
@@ -135,8 +136,7 @@ public final class CountTracker {
     }
 
     private void count(KeyRange owned, Bytes key, int after, ItemLookup items) {
-        Bytes globalKey = Space.inner(key);
-        if (!owned.contains(globalKey)) {
+        if (!Space.isWithin(owned, key)) {
             return;
         }
         Integer seenSize = seen.put(key, after);
@@ -144,7 +144,7 @@ public final class CountTracker {
         sizes.put(key, after);
         TableCount change = change(before, after);
         if (!change.equals(TableCount.NONE)) {
-            changes.merge(GlobalKey.keyspaceOf(globalKey).value(), change, TableCount::plus);
+            changes.merge(Space.keyspace(key), change, TableCount::plus);
         }
     }
 
@@ -183,7 +183,7 @@ public final class CountTracker {
         for (Mutation mutation : mutations) {
             Bytes key = mutation instanceof Mutation.Put put ? put.key() : deleted(mutation);
             if (key != null && Space.ITEM.holds(key)) {
-                int keyspace = ByteBuffer.wrap(key.array()).getInt(1);
+                int keyspace = Space.keyspace(key);
                 tables += keyspace == last ? 0 : 1;
                 last = keyspace;
             }

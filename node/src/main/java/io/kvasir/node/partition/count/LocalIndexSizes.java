@@ -3,6 +3,7 @@ package io.kvasir.node.partition.count;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.key.GlobalKey;
 import io.kvasir.model.key.KeyRange;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.TableSize;
 import io.kvasir.node.partition.KnownTables;
@@ -91,8 +92,8 @@ public record LocalIndexSizes(SequencedMap<Integer, TableSize> byNumber) {
                     };
             if (mutation instanceof Mutation.DeleteRange
                     || !Space.ITEM.holds(key)
-                    || !owned.contains(Space.inner(key))
-                    || tables.localIndexes(GlobalKey.keyspaceOf(Space.inner(key))).isEmpty()) {
+                    || !Space.isWithin(owned, key)
+                    || tables.localIndexes(new KeyspaceId(Space.keyspace(key))).isEmpty()) {
                 continue;
             }
             Optional<Bytes> after =

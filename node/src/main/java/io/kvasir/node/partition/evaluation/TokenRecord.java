@@ -22,7 +22,7 @@ public record TokenRecord(long fingerprint, long expiresAtMs, WriteOutcome outco
     /// The same, with the capacity that a successful write has consumed in indexes.
     private static final int FORMAT_WITH_INDEXES = 2;
 
-    private static final int BYTES_EXPECTED = 64;
+    private static final int BYTES_EXPECTED = 40;
 
     /// Drops what the servers of a lower level cannot read.
     TokenRecord atLevel(Level level) {

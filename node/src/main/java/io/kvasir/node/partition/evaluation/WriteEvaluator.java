@@ -83,9 +83,17 @@ public final class WriteEvaluator {
         TokenRecord remembered =
                 new TokenRecord(
                         token.fingerprint(), context.nowMs() + TOKEN_VALID_MS, first.outcome());
-        List<Mutation> mutations = new ArrayList<>(first.mutations());
-        mutations.add(new Mutation.Put(key, remembered.atLevel(context.level()).encode(key)));
-        return new Evaluation(first.outcome(), mutations);
+        Mutation record = new Mutation.Put(key, remembered.atLevel(context.level()).encode(key));
+        return new Evaluation(first.outcome(), followedBy(first.mutations(), record));
+    }
+
+    private static List<Mutation> followedBy(List<Mutation> mutations, Mutation last) {
+        if (mutations.size() == 1) {
+            return List.of(mutations.getFirst(), last);
+        }
+        List<Mutation> all = new ArrayList<>(mutations);
+        all.add(last);
+        return all;
     }
 
     /// Discards an evaluation that returns more than its caller has memory for.
@@ -134,7 +142,6 @@ public final class WriteEvaluator {
 
     /// Evaluates the write, ignoring tokens and locks.
     static Evaluation change(WriteCommand command, EvaluationContext context) {
-        Bytes key = Space.ITEM.key(command.key());
         return ifConditionHolds(
                 command,
                 context,
@@ -144,10 +151,10 @@ public final class WriteEvaluator {
                                 context,
                                 before,
                                 switch (command.change()) {
-                                    case Change.Put put -> put(command, put, context, key, before);
+                                    case Change.Put put -> put(command, put, context, before);
                                     case Change.Update update ->
-                                            update(command, update, context, key, before);
-                                    case Change.Delete _ -> delete(command, context, key, before);
+                                            update(command, update, context, before);
+                                    case Change.Delete _ -> delete(command, context, before);
                                 }));
     }
 
@@ -178,7 +185,7 @@ public final class WriteEvaluator {
             Function<Before, Evaluation> onSuccess) {
         Bytes key = Space.ITEM.key(command.key());
         Bytes stored = command.needsNoItem() ? null : context.view().apply(key);
-        Before before = new Before(command, stored == null ? null : StoredItem.decode(key, stored));
+        Before before = new Before(command, key, stored);
         try {
             if (command.condition().isPresent()
                     && !command.condition().get().test(before.named())) {
@@ -207,13 +214,15 @@ public final class WriteEvaluator {
     /// The item before a write. Only the paths that its expressions name are decoded, lazily.
     private static final class Before {
         private final WriteCommand command;
+        private final Bytes key;
         private final @Nullable StoredItem stored;
         private @Nullable PathSelection selection;
         private @Nullable Item parsed;
 
-        Before(WriteCommand command, @Nullable StoredItem stored) {
+        Before(WriteCommand command, Bytes key, @Nullable Bytes value) {
             this.command = command;
-            this.stored = stored;
+            this.key = key;
+            this.stored = value == null ? null : StoredItem.decode(key, value);
         }
 
         boolean exists() {
@@ -262,11 +271,7 @@ public final class WriteEvaluator {
     }
 
     private static Evaluation put(
-            WriteCommand command,
-            Change.Put put,
-            EvaluationContext context,
-            Bytes key,
-            Before before) {
+            WriteCommand command, Change.Put put, EvaluationContext context, Before before) {
         if (put.sizeBytes() > Limits.ITEM_BYTES_MAX) {
             return failed(ErrorCode.ITEM_TOO_LARGE, PUT_TOO_LARGE, Optional.empty(), before);
         }
@@ -284,15 +289,11 @@ public final class WriteEvaluator {
         StoredItem after = new StoredItem(version, put.sizeBytes(), put.attributes());
         return new Evaluation(
                 new WriteOutcome.Done(version, before.sizeBytes(), put.sizeBytes(), returned),
-                List.of(new Mutation.Put(key, after.encode(key))));
+                List.of(new Mutation.Put(before.key, after.encode(before.key))));
     }
 
     private static Evaluation update(
-            WriteCommand command,
-            Change.Update update,
-            EvaluationContext context,
-            Bytes key,
-            Before before) {
+            WriteCommand command, Change.Update update, EvaluationContext context, Before before) {
         long version = context.version();
         if (!before.exists() && !update.update().makesItem()) {
             return new Evaluation(
@@ -330,7 +331,7 @@ public final class WriteEvaluator {
         StoredItem after = new StoredItem(version, size, attributes);
         return new Evaluation(
                 new WriteOutcome.Done(version, before.sizeBytes(), size, returned),
-                List.of(new Mutation.Put(key, after.encode(key))));
+                List.of(new Mutation.Put(before.key, after.encode(before.key))));
     }
 
     private static Optional<Bytes> parts(Item item) {
@@ -338,7 +339,7 @@ public final class WriteEvaluator {
     }
 
     private static Evaluation delete(
-            WriteCommand command, EvaluationContext context, Bytes key, Before before) {
+            WriteCommand command, EvaluationContext context, Before before) {
         long version = context.version();
         // In three cases, an item that appears absent is deleted anyway. A global table needs the
         // tombstone, because an earlier put may still be on its way from another region. And an
@@ -355,7 +356,7 @@ public final class WriteEvaluator {
                         : before.attributes();
         return new Evaluation(
                 new WriteOutcome.Done(version, before.sizeBytes(), 0, returned),
-                changes ? List.of(new Mutation.Delete(key, version)) : List.of());
+                changes ? List.of(new Mutation.Delete(before.key, version)) : List.of());
     }
 
     private static Evaluation failed(

@@ -36,8 +36,12 @@ public final class ByteWriter {
         return this;
     }
 
+    public static int varintBytes(long value) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value | 1), 7);
+    }
+
     public ByteWriter varint(long value) {
-        reserve(VARINT_BYTES_MAX);
+        reserve(varintBytes(value));
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             buffer[length++] = (byte) ((rest & 0x7F) | 0x80);

@@ -64,7 +64,7 @@ public record StoredItem(long version, int sizeBytes, Bytes attributes, int orig
 
     /// Reads the size from a value's header without verifying the checksum.
     public static int sizeBytes(Bytes value) {
-        return ByteBuffer.wrap(value.array()).getInt(HEADER_BYTES - Integer.BYTES);
+        return value.intAt(HEADER_BYTES - Integer.BYTES);
     }
 
     /// @throws CorruptionException if the value is corrupt

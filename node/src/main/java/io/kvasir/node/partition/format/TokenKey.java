@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
 /// the tokens of a key range are contiguous. A 00 byte in the key becomes 00 FF, and 00 followed by
 /// any other byte ends the key.
 public final class TokenKey {
-    private static final int BYTES_EXPECTED = 64;
+    private static final Bytes PREFIX = Space.TOKEN.key(Bytes.EMPTY);
+    private static final int END_BYTES = 2;
     private static final int ESCAPE = 0x00;
     private static final int ESCAPED_ZERO = 0xFF;
 
@@ -42,10 +43,11 @@ public final class TokenKey {
     }
 
     private static Bytes key(Bytes globalKey, int end, Bytes name) {
-        ByteWriter inner = new ByteWriter(globalKey.length() + BYTES_EXPECTED);
-        escape(globalKey, inner);
-        inner.octet(ESCAPE).octet(end).raw(name);
-        return Space.TOKEN.key(Bytes.ofOwned(inner.toArray()));
+        ByteWriter key =
+                new ByteWriter(
+                        PREFIX.length() + escapedBytes(globalKey) + END_BYTES + name.length());
+        escape(globalKey, key.raw(PREFIX));
+        return Bytes.ofOwned(key.octet(ESCAPE).octet(end).raw(name).toArray());
     }
 
     public static KeyRange range(KeyRange globalKeys) {
@@ -55,9 +57,17 @@ public final class TokenKey {
     }
 
     private static Bytes escaped(Bytes globalKey) {
-        ByteWriter writer = new ByteWriter(globalKey.length() + BYTES_EXPECTED);
+        ByteWriter writer = new ByteWriter(escapedBytes(globalKey));
         escape(globalKey, writer);
         return Bytes.ofOwned(writer.toArray());
+    }
+
+    private static int escapedBytes(Bytes globalKey) {
+        int bytes = 0;
+        for (byte b : globalKey.array()) {
+            bytes += b == ESCAPE ? 2 : 1;
+        }
+        return bytes;
     }
 
     private static void escape(Bytes globalKey, ByteWriter into) {

@@ -1,5 +1,7 @@
 package io.kvasir.node.partition.log;
 
+import static io.kvasir.node.partition.format.ByteWriter.varintBytes;
+
 import io.kvasir.model.Bytes;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.node.partition.format.ByteReader;
@@ -42,33 +44,46 @@ public record Entry(
         mutations = List.copyOf(mutations);
     }
 
-    /// Returns an upper bound on the encoded size of the mutations.
-    static long encodedBytesMax(List<Mutation> mutations) {
+    /// Returns the encoded size of the mutations.
+    static long encodedBytes(List<Mutation> mutations) {
         NewImageDeduplicator item = new NewImageDeduplicator();
         long bytes = 0;
         for (Mutation mutation : mutations) {
-            bytes += encodedBytesMax(mutation);
-            if (mutation instanceof Mutation.Put put) {
-                bytes -= item.sharedBytes(put);
-            }
+            bytes +=
+                    1
+                            + switch (mutation) {
+                                case Mutation.Put put ->
+                                        withLength(put.key().length())
+                                                + withLength(
+                                                        put.value().length()
+                                                                - item.sharedBytes(put));
+                                case Mutation.Delete(Bytes key, long version) ->
+                                        withLength(key.length()) + (version == 0 ? 0 : Long.BYTES);
+                                case Mutation.DeleteRange(Bytes start, Bytes end) ->
+                                        withLength(start.length()) + withLength(end.length());
+                            };
             item.advance(mutation);
         }
         return bytes;
     }
 
-    private static int encodedBytesMax(Mutation mutation) {
-        int lengths = 1 + 2 * ByteWriter.VARINT_BYTES_MAX;
-        return lengths
-                + switch (mutation) {
-                    case Mutation.Put(Bytes key, Bytes value) -> key.length() + value.length();
-                    case Mutation.Delete(Bytes key, _) -> key.length() + Long.BYTES;
-                    case Mutation.DeleteRange(Bytes start, Bytes end) ->
-                            start.length() + end.length();
-                };
+    private static int withLength(int bytes) {
+        return varintBytes(bytes) + bytes;
+    }
+
+    private int headerBytes() {
+        return 1
+                + varintBytes(term)
+                + varintBytes(number)
+                + varintBytes(after)
+                + varintBytes(epoch.value())
+                + varintBytes(hybridTime)
+                + varintBytes(mutations.size());
     }
 
     public byte[] encode() {
-        int bytes = HEADER_BYTES_MAX + Math.toIntExact(encodedBytesMax(mutations));
+        // With the exact size, the writer need not copy its array.
+        int bytes = headerBytes() + Math.toIntExact(encodedBytes(mutations));
         NewImageDeduplicator item = new NewImageDeduplicator();
         ByteWriter writer = new ByteWriter(bytes).octet(FORMAT);
         writer.varint(term).varint(number).varint(after).varint(epoch.value()).varint(hybridTime);

@@ -21,7 +21,7 @@ public final class EntryBuilder {
     /// @param reservedBytes space to leave for `addLast`
     /// @return false if the mutations do not fit, in which case none is added
     public boolean tryAdd(List<Mutation> more, int reservedBytes) {
-        long added = Entry.encodedBytesMax(more);
+        long added = Entry.encodedBytes(more);
         if (bytes + added + reservedBytes > (isEmpty() ? bytesOfOneMax : bytesMax)) {
             return false;
         }

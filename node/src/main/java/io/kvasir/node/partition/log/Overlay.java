@@ -49,12 +49,14 @@ public final class Overlay {
     public @Nullable Bytes get(Bytes key, Function<Bytes, @Nullable Bytes> store) {
         Pending point = pending.get(key);
         long at = point == null ? 0 : point.sequence();
-        for (PendingRange range : ranges) {
-            if (range.sequence() > at && range.contains(key)) {
-                return null;
-            }
+        if (!ranges.isEmpty() && isDeletedAfter(at, key)) {
+            return null;
         }
         return point == null ? store.apply(key) : point.value();
+    }
+
+    private boolean isDeletedAfter(long at, Bytes key) {
+        return ranges.stream().anyMatch(range -> range.sequence() > at && range.contains(key));
     }
 
     /// Like `get`, for a store lookup that may return `NotCached`.

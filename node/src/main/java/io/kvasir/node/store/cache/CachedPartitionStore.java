@@ -9,6 +9,7 @@ import io.kvasir.node.store.StagedSnapshot;
 import io.kvasir.node.store.StoreReader;
 import io.kvasir.node.store.StoreScrub;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -83,20 +84,27 @@ final class CachedPartitionStore implements PartitionStore {
 
     @Override
     public void write(List<Mutation> mutations) {
-        if (mutations.stream().anyMatch(CachedPartitionStore::isOfManyItems)) {
-            changeAll(() -> store.write(mutations));
-            return;
+        List<Bytes> items = new ArrayList<>(mutations.size());
+        for (Mutation mutation : mutations) {
+            if (isOfManyItems(mutation)) {
+                changeAll(() -> store.write(mutations));
+                return;
+            }
+            Bytes key = item(mutation);
+            if (key != null) {
+                items.add(key);
+            }
         }
-        mutations.forEach(this::begin);
+        mark(items, true);
         try {
             store.write(mutations);
-            mutations.forEach(this::forget);
+            forget(items);
         } catch (RuntimeException e) {
             // The write may have been partly applied, so invalidate everything.
             contents = new Object();
             throw e;
         } finally {
-            mutations.forEach(this::end);
+            mark(items, false);
         }
     }
 
@@ -124,27 +132,21 @@ final class CachedPartitionStore implements PartitionStore {
         return mutation instanceof Mutation.DeleteRange || !Space.ITEM.holds(key) ? null : key;
     }
 
-    private void begin(Mutation mutation) {
-        Bytes key = item(mutation);
-        if (key != null && !isOdd(writes.get(count(key)))) {
-            writes.incrementAndGet(count(key));
-        }
-    }
-
-    private void end(Mutation mutation) {
-        Bytes key = item(mutation);
-        if (key != null && isOdd(writes.get(count(key)))) {
-            writes.incrementAndGet(count(key));
+    private void mark(List<Bytes> items, boolean isWriting) {
+        for (int i = 0; i < items.size(); i++) {
+            int count = count(items.get(i));
+            if (isOdd(writes.get(count)) != isWriting) {
+                writes.incrementAndGet(count);
+            }
         }
     }
 
     /// Invalidates instead of updating. Frequently rewritten values would otherwise be promoted
     /// only to become garbage, and the garbage collector is optimized for short-lived objects.
-    private void forget(Mutation mutation) {
-        Bytes key = item(mutation);
+    private void forget(List<Bytes> items) {
         Object now = contents;
-        if (key != null && now != null) {
-            cache.remove(now, key);
+        for (int i = 0; now != null && i < items.size(); i++) {
+            cache.remove(now, items.get(i));
         }
     }
 
