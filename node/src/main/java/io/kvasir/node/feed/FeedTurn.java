@@ -180,7 +180,7 @@ final class FeedTurn {
     }
 
     private void recordResponses(List<PartitionResult> results) {
-        if (results.stream().anyMatch(each -> each.result() == StepResult.ACCEPTED)) {
+        if (has(results, StepResult.ACCEPTED)) {
             feed.lag.onResponse(part);
         }
     }
@@ -190,7 +190,7 @@ final class FeedTurn {
         return session.isEnded()
                 || worst == StepResult.SUPERSEDED
                 || (part != null && worst != StepResult.ACCEPTED)
-                || (results.stream().anyMatch(each -> each.result() == StepResult.REDIRECTED)
+                || (has(results, StepResult.REDIRECTED)
                         && session.redirections.get() < REDIRECTIONS_MAX);
     }
 
@@ -273,9 +273,20 @@ final class FeedTurn {
                 .toList();
     }
 
+    private static boolean has(List<PartitionResult> results, StepResult result) {
+        for (PartitionResult each : results) {
+            if (each.result() == result) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static StepResult worst(List<PartitionResult> results) {
-        return results.stream()
-                .map(PartitionResult::result)
-                .reduce(StepResult.ACCEPTED, StepResult::and);
+        StepResult worst = StepResult.ACCEPTED;
+        for (PartitionResult each : results) {
+            worst = worst.and(each.result());
+        }
+        return worst;
     }
 }

@@ -33,7 +33,7 @@ final class SlowParts {
     }
 
     synchronized List<KeyRange> keys() {
-        return parts.stream().map(part -> part.keys).toList();
+        return parts.isEmpty() ? List.of() : parts.stream().map(part -> part.keys).toList();
     }
 
     /// @param keys the ranges of partitions that are not yet in this set
@@ -74,7 +74,11 @@ final class SlowParts {
 
     /// The progress that the whole index has reached.
     synchronized FeedProgress progress(FeedProgress rest) {
-        return parts.stream().map(part -> part.progress).reduce(rest, FeedProgress::least);
+        FeedProgress least = rest;
+        for (SlowPart part : parts) {
+            least = least.least(part.progress);
+        }
+        return least;
     }
 
     /// The time of the oldest change missing from one of the parts, in milliseconds; 0 if there is
@@ -82,10 +86,13 @@ final class SlowParts {
     ///
     /// @param responsive selects the parts whose partitions did, or did not, accept a step recently
     synchronized long behindSinceMs(boolean responsive, long nowNanos) {
-        return parts.stream()
-                .filter(part -> isRecent(part.respondedNanos, nowNanos) == responsive)
-                .mapToLong(part -> part.behindSinceMs)
-                .reduce(0, SlowParts::earlier);
+        long sinceMs = 0;
+        for (SlowPart part : parts) {
+            if (isRecent(part.respondedNanos, nowNanos) == responsive) {
+                sinceMs = earlier(sinceMs, part.behindSinceMs);
+            }
+        }
+        return sinceMs;
     }
 
     /// Whether a response at that time makes a partition count as responsive. The window is shorter
@@ -151,6 +158,6 @@ final class SlowParts {
 
     /// Whether any of the ranges contains the key.
     static boolean isIn(List<KeyRange> ranges, Bytes key) {
-        return ranges.stream().anyMatch(range -> range.contains(key));
+        return !ranges.isEmpty() && ranges.stream().anyMatch(range -> range.contains(key));
     }
 }

@@ -35,16 +35,26 @@ public record KnownTables(
 
     /// Returns the table's TTL rule, or empty if TTL is disabled.
     public Optional<TtlRule> ttlRule(KeyspaceId keyspace) {
-        return rules(keyspace).flatMap(TableRules::ttl);
+        return orNone(keyspace).ttl();
+    }
+
+    /// Whether a write to the table only changes its item: no rule hides items or adds records.
+    public boolean isPlain(KeyspaceId keyspace) {
+        return orNone(keyspace).isPlain();
     }
 
     public BulkRules bulk(KeyspaceId keyspace) {
-        return rules(keyspace).map(TableRules::bulk).orElse(BulkRules.NONE);
+        return orNone(keyspace).bulk();
     }
 
     /// Returns the local indexes whose pointers are maintained, in any state.
     public List<Index> localIndexes(KeyspaceId keyspace) {
-        return rules(keyspace).map(TableRules::localIndexes).orElse(List.of());
+        return orNone(keyspace).localIndexes();
+    }
+
+    private TableRules orNone(KeyspaceId keyspace) {
+        TableRules its = rules.isEmpty() ? null : rules.get(keyspace.value());
+        return its == null ? TableRules.NONE : its;
     }
 
     /// Returns the key of the marker that says the partition beginning at `start` keeps counts.

@@ -14,9 +14,11 @@ import io.kvasir.proto.IndexCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ExpiryWalk;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A table's TTL, index, stream and log configuration, as replicated in a partition's log. Stored
@@ -97,7 +99,28 @@ public record TableRules(
     }
 
     public List<Index> localIndexes() {
-        return indexes.stream().filter(index -> !index.isGlobal()).toList();
+        return indexesWhere(index -> !index.isGlobal());
+    }
+
+    private List<Index> indexesWhere(Predicate<Index> test) {
+        if (indexes.isEmpty()) {
+            return indexes;
+        }
+        List<Index> some = new ArrayList<>();
+        for (Index index : indexes) {
+            if (test.test(index)) {
+                some.add(index);
+            }
+        }
+        return some;
+    }
+
+    boolean isPlain() {
+        return ttl.isEmpty()
+                && indexes.isEmpty()
+                && streams.all().isEmpty()
+                && bulk.log().isEmpty()
+                && bulk.region().isEmpty();
     }
 
     /// Whether the partition has yet to write local index pointers for its existing items.
@@ -127,16 +150,17 @@ public record TableRules(
 
     /// Returns the global indexes that are being maintained.
     public List<Index> globalIndexes() {
-        return indexes.isEmpty()
-                ? List.of()
-                : indexes.stream()
-                        .filter(index -> index.isGlobal() && index.state() != Index.State.DELETING)
-                        .toList();
+        return indexesWhere(index -> index.isGlobal() && index.state() != Index.State.DELETING);
     }
 
     /// Returns the progress of an index, or empty if the table has no such index.
     public Optional<FeedProgress> feed(KeyspaceId index) {
-        return feeds.stream().filter(feed -> feed.index().equals(index)).findFirst();
+        for (FeedProgress feed : feeds) {
+            if (feed.index().equals(index)) {
+                return Optional.of(feed);
+            }
+        }
+        return Optional.empty();
     }
 
     /// Decodes rules. Those from the control plane carry no progress yet.

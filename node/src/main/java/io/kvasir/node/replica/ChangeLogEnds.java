@@ -11,7 +11,6 @@ import io.kvasir.runtime.time.Timers;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,17 +37,21 @@ final class ChangeLogEnds {
         }
         Set<KeyspaceId> affected = new LinkedHashSet<>();
         for (Mutation mutation : mutations) {
+            KeyspaceId table = TableRules.changedBy(mutation);
             if (mutation instanceof Mutation.Put put && Space.CHANGE.holds(put.key())) {
-                KeyspaceId table = DueTables.table(put.key());
+                table = DueTables.table(put.key());
                 end(table).version.accumulateAndGet(ChangeRecord.version(put.key()), Math::max);
+            }
+            if (table != null) {
                 affected.add(table);
-            } else {
-                Optional.ofNullable(TableRules.changedBy(mutation)).ifPresent(affected::add);
             }
         }
         boolean isReshaped = DueTables.isReshaped(before, after);
+        if (!isReshaped && affected.isEmpty()) {
+            return false;
+        }
         (isReshaped ? ends.keySet() : affected).forEach(table -> wake(table, after));
-        return isReshaped || !affected.isEmpty();
+        return true;
     }
 
     /// Wakes all readers, because a snapshot can contain changes to any table.

@@ -1,5 +1,6 @@
 package io.kvasir.node.partition.evaluation;
 
+import io.kvasir.model.key.GlobalKey;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.command.CommandOutcome;
 import io.kvasir.node.partition.command.FeedStep;
@@ -46,7 +47,9 @@ public final class Commands {
     public static Result evaluateWithRules(
             LeaderCommand command, EvaluationContext context, long ttlSeconds) {
         KnownTables tables = context.tables();
-        if (tables.rules().isEmpty()) {
+        if (tables.rules().isEmpty()
+                || (command instanceof WriteCommand write
+                        && tables.isPlain(GlobalKey.keyspaceOf(write.key())))) {
             return evaluate(command, context);
         }
         var view = context.view();

@@ -4,7 +4,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.Safeguard;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.KnownTables;
 import io.kvasir.node.partition.TableRules;
@@ -112,11 +112,12 @@ public final class ItemChanges {
 
     /// @param deletedAt the version of a deletion
     private void capture(Bytes key, @Nullable Bytes after, long deletedAt, List<Mutation> into) {
-        Bytes globalKey = Space.inner(key);
-        TableRules rules = tables.rules(GlobalKey.keyspaceOf(globalKey)).orElse(null);
-        if (rules == null) {
+        KeyspaceId table = new KeyspaceId(Space.keyspace(key));
+        if (tables.isPlain(table)) {
             return;
         }
+        TableRules rules = tables.rules(table).orElseThrow();
+        Bytes globalKey = Space.inner(key);
         Optional<StreamRule> stream = rules.streams().current();
         Optional<LogRule> log = rules.bulk().log();
         boolean compares = stream.isPresent() || !rules.globalIndexes().isEmpty();

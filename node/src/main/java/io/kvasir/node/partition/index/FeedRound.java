@@ -6,6 +6,7 @@ import io.kvasir.node.partition.TableRules;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.stream.ChangeRecord;
 import io.kvasir.node.store.Space;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,12 +92,21 @@ public final class FeedRound {
 
     /// Returns the index entries to write.
     public List<IndexEntry> puts() {
-        return currentEntries.values().stream().flatMap(Optional::stream).toList();
+        List<IndexEntry> puts = new ArrayList<>(currentEntries.size());
+        for (Optional<IndexEntry> entry : currentEntries.values()) {
+            if (entry.isPresent()) {
+                puts.add(entry.get());
+            }
+        }
+        return puts;
     }
 
     /// Returns the global keys of the index entries to delete. Send them after the puts have been
     /// applied: an item may briefly appear twice, but must never be missing.
     public List<Bytes> deletes() {
+        if (formerEntries.isEmpty()) {
+            return List.of();
+        }
         SequencedSet<Bytes> deletes = new LinkedHashSet<>(formerEntries);
         puts().forEach(entry -> deletes.remove(entry.key()));
         return List.copyOf(deletes);

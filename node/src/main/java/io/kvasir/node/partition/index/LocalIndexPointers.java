@@ -1,7 +1,7 @@
 package io.kvasir.node.partition.index;
 
 import io.kvasir.model.Bytes;
-import io.kvasir.model.key.GlobalKey;
+import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.Index;
 import io.kvasir.model.table.LocalIndexKeys;
 import io.kvasir.node.partition.KnownTables;
@@ -46,11 +46,11 @@ public final class LocalIndexPointers {
             @Nullable Bytes after,
             Function<Bytes, @Nullable Bytes> view,
             List<Mutation> into) {
-        Bytes globalKey = Space.inner(key);
-        List<Index> indexes = tables.localIndexes(GlobalKey.keyspaceOf(globalKey));
+        List<Index> indexes = tables.localIndexes(new KeyspaceId(Space.keyspace(key)));
         if (indexes.isEmpty()) {
             return;
         }
+        Bytes globalKey = Space.inner(key);
         Bytes old = attributes(key, view.apply(key));
         Bytes next = attributes(key, after);
         for (Index index : indexes) {

@@ -45,17 +45,22 @@ public final class TtlEntries {
         List<Mutation> result = new ArrayList<>(mutations);
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.Put(Bytes key, Bytes value) && Space.ITEM.holds(key)) {
-                Bytes globalKey = Space.inner(key);
-                dueAt(tables, key, value, nowSeconds)
-                        .ifPresent(at -> result.add(indexEntry(tables, globalKey, at)));
+                OptionalLong at = dueAt(tables, key, value, nowSeconds);
+                if (at.isPresent()) {
+                    result.add(indexEntry(tables, Space.inner(key), at.getAsLong()));
+                }
             }
         }
         return result;
     }
 
+    private static KeyspaceId tableOf(Bytes storeKey) {
+        return new KeyspaceId(Space.keyspace(storeKey));
+    }
+
     /// The time at which this cluster deletes a stored item; empty if it never does.
     private static OptionalLong dueAt(KnownTables tables, Bytes key, Bytes value, long nowSeconds) {
-        KeyspaceId table = GlobalKey.keyspaceOf(Space.inner(key));
+        KeyspaceId table = tableOf(key);
         Optional<TtlRule> rule = tables.ttlRule(table);
         if (rule.isEmpty()) {
             return OptionalLong.empty();
@@ -175,6 +180,7 @@ public final class TtlEntries {
             Bytes stored = view.apply(key);
             return stored != null
                             && Space.ITEM.holds(key)
+                            && tables.ttlRule(tableOf(key)).isPresent()
                             && isHidden(
                                     tables,
                                     Space.inner(key),

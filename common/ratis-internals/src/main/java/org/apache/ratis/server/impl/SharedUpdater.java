@@ -11,11 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.CachedEntries;
 import org.apache.ratis.server.raftlog.segmented.SharedLog;
@@ -142,11 +140,9 @@ public final class SharedUpdater extends StateMachineUpdater {
             // Ratis's own thread has advanced it meanwhile.
             return;
         }
-        for (LogEntryHeader entry : server.getRaftLog().getEntries(committed + 1, index + 1)) {
-            if (entry.getLogEntryBodyCase() == LogEntryBodyCase.CONFIGURATIONENTRY) {
-                leader.submitUpdateCommitEvent();
-                return;
-            }
+        if (CachedEntries.mayHaveConfiguration(server.getRaftLog(), committed + 1, index)) {
+            leader.submitUpdateCommitEvent();
+            return;
         }
         long term;
         try {

@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegment.LogRecord;
@@ -52,9 +53,29 @@ public final class CachedEntries {
     ///
     /// @return null if the entry is not in the log
     public static @Nullable TermIndex position(RaftLog log, long index) {
-        LogSegment segment = SharedLog.segments(log).getRaftLogCache().getSegment(index);
-        LogRecord record = segment == null ? null : segment.getLogRecord(index);
+        LogRecord record = record(SharedLog.segments(log).getRaftLogCache(), index);
         return record == null ? null : record.getTermIndex();
+    }
+
+    /// Whether one of the entries from `first` to `last`, cached or not, is a configuration, or is
+    /// missing. Ratis hands an entry to the writer before it lists it, so a missing one may be
+    /// synced.
+    public static boolean mayHaveConfiguration(RaftLog log, long first, long last) {
+        SegmentedRaftLogCache cache = SharedLog.segments(log).getRaftLogCache();
+        for (long index = first; index <= last; index++) {
+            LogRecord record = record(cache, index);
+            if (record == null
+                    || record.getLogEntryHeader().getLogEntryBodyCase()
+                            == LogEntryBodyCase.CONFIGURATIONENTRY) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable LogRecord record(SegmentedRaftLogCache cache, long index) {
+        LogSegment segment = cache.getSegment(index);
+        return segment == null ? null : segment.getLogRecord(index);
     }
 
     /// Whether the entries from `first` to `last`, cached or not, are larger than `bytes` together.
