@@ -11,6 +11,9 @@ import io.kvasir.bench.store.DynamoDbHttpStore;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.launcher.ServerProcess.Role;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -19,6 +22,9 @@ import java.util.random.RandomGenerator;
 final class CountedCluster implements AutoCloseable {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double NANOS_PER_MICRO = 1e3;
+
+    private static final int IDLE_WINDOWS = 3;
+    private static final Duration IDLE_WINDOW = Duration.ofSeconds(2);
 
     private final KvasirServers servers;
     private final List<Long> pids;
@@ -60,11 +66,18 @@ final class CountedCluster implements AutoCloseable {
     }
 
     /// Returns the cost of one second without requests. Later measurements omit it.
-    Cost measureIdle(Duration time) throws InterruptedException {
-        Cost before = spent();
-        long start = System.nanoTime();
-        Thread.sleep(time);
-        idle = spent().minus(before).times(1 / secondsSince(start));
+    ///
+    /// It is the cheapest of several windows, because the first ones have the background work of
+    /// earlier writes.
+    Cost measureIdle() throws InterruptedException {
+        List<Cost> windows = new ArrayList<>();
+        for (int i = 0; i < IDLE_WINDOWS; i++) {
+            Cost before = spent();
+            long start = System.nanoTime();
+            Thread.sleep(IDLE_WINDOW);
+            windows.add(spent().minus(before).times(1 / secondsSince(start)));
+        }
+        idle = Collections.min(windows, Comparator.comparingDouble(Cost::bytes));
         return idle;
     }
 

@@ -200,10 +200,7 @@ public final class CountsCommand implements Callable<Integer> {
                                         cases,
                                         Math.max(callers, WARM_UP_CALLERS),
                                         Duration.ofSeconds(warmUp));
-                                // The first seconds have the background work of the warm-up's
-                                // writes.
-                                cluster.measureIdle(time);
-                                return cluster.measureIdle(time.multipliedBy(2));
+                                return cluster.measureIdle();
                             }));
             for (Case each : cases) {
                 table.add(
