@@ -43,9 +43,21 @@ public final class ItemCodec {
     /// @throws InvalidArgumentException if a value is unset, a number is invalid, or a set is empty
     ///   or has duplicates
     public static Item fromWire(io.kvasir.proto.v1.Item wire) {
-        return OpaqueItems.isOpaque(wire)
-                ? decode(Bytes.ofOwned(wire.toByteArray()))
-                : new Item(fromWire(wire.getAttributesMap()));
+        List<ByteString> entries = OpaqueItems.entries(wire);
+        if (entries.isEmpty()) {
+            return new Item(fromWire(wire.getAttributesMap()));
+        }
+        var attributes = new FrozenMap.Builder<AttributeValue>(entries.size());
+        try {
+            ItemReader.require(wire.getAttributesCount() == 0, "it is only partly opaque");
+            for (int i = 0; i < entries.size(); i++) {
+                ItemReader entry = BackingArray.reader(entries.get(i)).atOnlyEntry();
+                attributes.put(entry.name(), entry.value());
+            }
+            return new Item(attributes.build());
+        } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
+            return parse(Bytes.ofOwned(wire.toByteArray()));
+        }
     }
 
     /// @throws InvalidArgumentException if the item is malformed

@@ -132,6 +132,16 @@ public final class ItemReader {
         return true;
     }
 
+    /// Treats all that this new cursor covers as one map entry without its tag and length, and
+    /// advances to it.
+    ItemReader atOnlyEntry() throws InvalidProtocolBufferException {
+        start = elementEnd;
+        end = limit;
+        elementEnd = limit;
+        enterEntry();
+        return this;
+    }
+
     /// Returns an independent cursor at the same position.
     ItemReader copy() {
         ItemReader copy = new ItemReader(bytes, elementEnd, limit, container, level);

@@ -170,6 +170,17 @@ class ItemEncodingTest {
     }
 
     @Test
+    void leavesASmallItemEncodedOnlyIfItIsCanonical() throws InvalidProtocolBufferException {
+        ByteString item = ItemCodec.toBytes(Item.of("a", AttributeValue.of("x".repeat(500))));
+        ByteString put = field(ExchangeRequest.PUT_ITEM_FIELD_NUMBER, field(2, item));
+        assertThat(OpaqueItems.isOpaque(OpaqueItems.parseRequest(put).getPutItem().getItem()))
+                .isTrue();
+        ByteString notUtf8 = put.substring(0, put.size() - 1).concat(ByteString.fromHex("ff"));
+        assertThatThrownBy(() -> OpaqueItems.parseRequest(notUtf8))
+                .isInstanceOf(InvalidProtocolBufferException.class);
+    }
+
+    @Test
     void limitsNesting() {
         AttributeValue deepest =
                 nested(AttributeValue.setOfStrings(List.of("a")), Limits.NESTING_LEVELS_MAX - 1);

@@ -24,7 +24,7 @@ final class StatementLexer {
 
     static List<StatementToken> tokens(StatementErrors errors) {
         StatementLexer lexer = new StatementLexer(errors);
-        List<StatementToken> tokens = new ArrayList<>();
+        List<StatementToken> tokens = new ArrayList<>(24);
         StatementToken token;
         do {
             token = lexer.next();
@@ -61,13 +61,13 @@ final class StatementLexer {
             return read(Kind.NUMBER, start);
         }
         if (c == '?') {
-            at++;
-            return read(Kind.PARAMETER, start);
+            return new StatementToken(Kind.PARAMETER, "?", start, ++at);
         }
-        for (String sign : SIGNS) {
+        for (int i = 0; i < SIGNS.size(); i++) {
+            String sign = SIGNS.get(i);
             if (text.startsWith(sign, at)) {
                 at += sign.length();
-                return read(Kind.SIGN, start);
+                return new StatementToken(Kind.SIGN, sign, start, at);
             }
         }
         at = text.offsetByCodePoints(start, 1);
