@@ -61,6 +61,7 @@ final class EntryChain {
     private final Set<Bytes> misses = new LinkedHashSet<>();
 
     // Every operation uses these, so they are created once.
+    private final Function<Bytes, @Nullable Bytes> stored;
     private final Function<Bytes, @Nullable Bytes> all = this::get;
     private final Function<Bytes, @Nullable Bytes> cache = this::cached;
     private final Function<Bytes, @Nullable Bytes> allCached = this::getCached;
@@ -87,6 +88,7 @@ final class EntryChain {
     /// @param last the number of the entry that precedes the chain
     EntryChain(LedPartition partition, ItemSizeCache sizes, long term, long last) {
         this.partition = partition;
+        this.stored = partition::get;
         this.counting = new CountTracker(sizes.view());
         this.term = term;
         this.last = last;
@@ -166,7 +168,7 @@ final class EntryChain {
     }
 
     private @Nullable Bytes get(Bytes key) {
-        return overlay.get(key, partition::get);
+        return overlay.get(key, stored);
     }
 
     private Lookup head(Bytes key, Tier tier) {

@@ -17,6 +17,7 @@ import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteOutcome;
+import io.kvasir.node.partition.log.Entry;
 import io.kvasir.node.partition.transaction.LockedKey;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.store.CorruptionException;
@@ -62,14 +63,18 @@ class ProposerFairnessTest {
     private long nanos;
     private final Queue<Runnable> duringComposition = new ArrayDeque<>();
     private final Queue<CompletableFuture<AppendResult>> appended = new ArrayDeque<>();
+    private final List<Bytes> entries = new ArrayList<>();
     private final ReplicatedLog log =
             (ReplicatedLog)
                     Proxy.newProxyInstance(
                             getClass().getClassLoader(),
                             new Class<?>[] {ReplicatedLog.class},
-                            (_, method, _) ->
+                            (_, method, arguments) ->
                                     switch (method.getName()) {
-                                        case "append" -> append();
+                                        case "append" -> {
+                                            entries.add(Bytes.ofOwned((byte[]) arguments[0]));
+                                            yield append();
+                                        }
                                         case "hasFullFollower" -> false;
                                         default -> EntryComposer.LARGE_ENTRY_BYTES_MAX;
                                     });
@@ -184,6 +189,23 @@ class ProposerFairnessTest {
                 .hasSizeGreaterThan(1_900)
                 .allMatch(each -> each < 1.26 * commit.toNanos());
         assertThat(latencies.size() / index).as("writes per entry").isGreaterThanOrEqualTo(8);
+    }
+
+    @Test
+    void remembersAnEntryOnlyUntilItHasAResult() {
+        var _ = submit(BUSY, 1, 10);
+        runPool();
+        var _ = submit(QUIET, 1, 20);
+        runPool();
+        Bytes first = entries.getFirst();
+        Entry built = proposer.decode(first);
+
+        assertThat(built).isEqualTo(Entry.decode(first)).isSameAs(proposer.decode(first));
+        assertThat(proposer.decode(entries.getLast()))
+                .isEqualTo(Entry.decode(entries.getLast()))
+                .isNotEqualTo(built);
+        commitNext();
+        assertThat(proposer.decode(first)).isEqualTo(built).isNotSameAs(built);
     }
 
     @Test

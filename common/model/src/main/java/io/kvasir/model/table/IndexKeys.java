@@ -74,7 +74,11 @@ public final class IndexKeys {
     }
 
     private static int length(List<Bytes> values) {
-        return values.stream().mapToInt(Bytes::length).sum();
+        int length = 0;
+        for (Bytes value : values) {
+            length += value.length();
+        }
+        return length;
     }
 
     /// Returns the key prefix of all entries with this partition key.

@@ -175,7 +175,10 @@ public final class TransactionEvaluator {
                 Bytes key = LockRecord.key(action.command().key());
                 LockRecord lock =
                         new LockRecord(
-                                prepare.transaction(), version, context.nowMs(), each.prepared());
+                                prepare.transaction(),
+                                version,
+                                context.nowMs(),
+                                prepared(action, each));
                 locks.add(new Mutation.Put(key, lock.encode(key)));
             } else {
                 results.add(each.result());
@@ -190,10 +193,9 @@ public final class TransactionEvaluator {
         return prepared instanceof Prepared.Put put ? put.sizeBytes() : 0;
     }
 
-    private record ActionEvaluation(
-            ActionResult result, List<Mutation> mutations, Prepared prepared) {
+    private record ActionEvaluation(ActionResult result, List<Mutation> mutations) {
         static ActionEvaluation rejected(ActionResult result) {
-            return new ActionEvaluation(result, List.of(), new Prepared.Keep());
+            return new ActionEvaluation(result, List.of());
         }
     }
 
@@ -217,8 +219,7 @@ public final class TransactionEvaluator {
                                     0,
                                     done.indexes(),
                                     returned(command, done)),
-                            evaluation.mutations(),
-                            prepared(action, evaluation));
+                            evaluation.mutations());
             case WriteOutcome.Failed failed ->
                     ActionEvaluation.rejected(
                             failed.code() == ErrorCode.CONDITION_FAILED
@@ -238,7 +239,7 @@ public final class TransactionEvaluator {
                 : Optional.of(done.attributes().orElse(Bytes.EMPTY));
     }
 
-    private static Prepared prepared(Action action, Evaluation evaluation) {
+    private static Prepared prepared(Action action, ActionEvaluation evaluation) {
         if (action.checkOnly() || evaluation.mutations().isEmpty()) {
             return new Prepared.Keep();
         }

@@ -22,6 +22,7 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.index.IndexCosts;
 import io.kvasir.node.partition.transaction.LockRecord;
+import io.kvasir.node.store.Checksum;
 import io.kvasir.node.store.Mutation;
 import io.kvasir.node.store.Space;
 import io.kvasir.proto.AttributeFinder;
@@ -174,7 +175,7 @@ public final class WriteEvaluator {
         TableRules rules =
                 context.tables().rules(GlobalKey.keyspaceOf(command.key())).orElseThrow();
         return new Evaluation(
-                done.costing(IndexCosts.of(rules, command.key(), before.stored, after)),
+                done.costing(IndexCosts.of(rules, command.key(), before.stored(), after)),
                 evaluation.mutations());
     }
 
@@ -215,31 +216,42 @@ public final class WriteEvaluator {
     private static final class Before {
         private final WriteCommand command;
         private final Bytes key;
-        private final @Nullable StoredItem stored;
+        private final @Nullable Bytes value;
+        private @Nullable StoredItem decoded;
         private @Nullable PathSelection selection;
         private @Nullable Item parsed;
 
         Before(WriteCommand command, Bytes key, @Nullable Bytes value) {
             this.command = command;
             this.key = key;
-            this.stored = value == null ? null : StoredItem.decode(key, value);
+            this.value = value == null ? null : Checksum.verified(key, value);
+        }
+
+        /// Decoding copies the attributes, and most puts and deletes need only the size.
+        @Nullable StoredItem stored() {
+            if (decoded == null && value != null) {
+                decoded = StoredItem.decode(key, value);
+            }
+            return decoded;
         }
 
         boolean exists() {
-            return stored != null;
+            return value != null;
         }
 
         int sizeBytes() {
-            return stored == null ? 0 : stored.sizeBytes();
+            return value == null ? 0 : StoredItem.sizeBytes(value);
         }
 
         Optional<Bytes> attributes() {
+            StoredItem stored = stored();
             return stored == null ? Optional.empty() : Optional.of(stored.attributes());
         }
 
         /// Returns the size of all that [#named] omits. It measures the item only if the stored
         /// size cannot be right.
         long otherBytes() {
+            StoredItem stored = stored();
             long namedBytes = ItemSize.of(named());
             return stored == null || namedBytes <= stored.sizeBytes()
                     ? sizeBytes() - namedBytes
@@ -248,6 +260,7 @@ public final class WriteEvaluator {
         }
 
         Item named() {
+            StoredItem stored = stored();
             if (stored == null) {
                 return Item.EMPTY;
             }
@@ -305,11 +318,11 @@ public final class WriteEvaluator {
                         .apply(
                                 before.exists() ? before.named() : update.key(),
                                 before.otherBytes());
+        StoredItem stored = before.stored();
         Bytes attributes =
-                before.stored == null
+                stored == null
                         ? bytes(result.item())
-                        : StoredForm.changed(
-                                before.stored.attributes(), before.selection(), result);
+                        : StoredForm.changed(stored.attributes(), before.selection(), result);
         IndexValues.require(
                 Source.RESULT,
                 context.indexes(command.key()),
