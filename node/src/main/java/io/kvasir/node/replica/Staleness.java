@@ -2,6 +2,7 @@ package io.kvasir.node.replica;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 
 /// A staleness bound for a replica's reads, from samples of a time and an index that covers
 /// everything acknowledged before that time. A read at or above the index misses no earlier write.
@@ -33,7 +34,8 @@ final class Staleness {
     /// An upper bound of the applied state's staleness, in nanoseconds; UNKNOWN if no sample
     /// applies.
     synchronized long boundNanos(long applied, long nowNanos) {
-        for (Sample sample : (Iterable<Sample>) samples::descendingIterator) {
+        for (Iterator<Sample> older = samples.descendingIterator(); older.hasNext(); ) {
+            Sample sample = older.next();
             if (sample.index() <= applied) {
                 return Math.max(0, nowNanos - sample.atNanos());
             }

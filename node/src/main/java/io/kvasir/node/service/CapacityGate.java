@@ -115,7 +115,7 @@ final class CapacityGate {
             return tickets;
         }
         if (open.isEmpty()) {
-            throw new RejectedException(end(tickets, 0).orElseThrow());
+            throw new RejectedException(end(tickets, 0, tickets.size(), 0).orElseThrow());
         }
         // Admit the throttled keys after all. This caller does not understand errors for single
         // keys, and would mistake a throttled key for a missing item. Rejecting the whole request
@@ -142,12 +142,10 @@ final class CapacityGate {
         int from = 0;
         for (int i = 0; i < ReadCallers.positions(request); i++) {
             int to = from + ReadCallers.at(request, i);
-            List<Ticket> callers =
-                    to - from == tickets.size() ? tickets : tickets.subList(from, to);
-            from = to;
-            int admitted = countAdmitted(callers);
+            int admitted = countAdmitted(tickets, from, to);
             double units = admitted == 0 ? 0 : units(request, response, served++, mode);
-            Optional<StorageError> error = end(callers, units);
+            Optional<StorageError> error = end(tickets, from, to, units);
+            from = to;
             if (settled == null || error.isEmpty()) {
                 continue;
             }
@@ -173,10 +171,11 @@ final class CapacityGate {
     ///
     /// @param units the cost for each admitted caller; 0 refunds them
     /// @return the error for the throttled callers; empty if there are none
-    private static Optional<StorageError> end(List<Ticket> callers, double units) {
+    private static Optional<StorageError> end(
+            List<Ticket> tickets, int from, int to, double units) {
         Throttling throttling = null;
-        for (int i = 0; i < callers.size(); i++) {
-            Ticket ticket = callers.get(i);
+        for (int i = from; i < to; i++) {
+            Ticket ticket = tickets.get(i);
             if (ticket.isThrottled()) {
                 throttling = ticket.countThrottled();
             } else if (units == 0) {
@@ -348,8 +347,12 @@ final class CapacityGate {
     }
 
     private static int countAdmitted(List<Ticket> tickets) {
+        return countAdmitted(tickets, 0, tickets.size());
+    }
+
+    private static int countAdmitted(List<Ticket> tickets, int from, int to) {
         int admitted = 0;
-        for (int i = 0; i < tickets.size(); i++) {
+        for (int i = from; i < to; i++) {
             admitted += tickets.get(i).isThrottled() ? 0 : 1;
         }
         return admitted;
@@ -365,7 +368,7 @@ final class CapacityGate {
         int from = 0;
         for (int i = 0; i < request.getKeys().getKeysCount(); i++) {
             int to = from + ReadCallers.at(request, i);
-            int callers = countAdmitted(tickets.subList(from, to));
+            int callers = countAdmitted(tickets, from, to);
             if (callers > 0) {
                 admitted.addCallers(callers).getKeysBuilder().addKeys(request.getKeys().getKeys(i));
             }

@@ -15,6 +15,7 @@ import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.Update;
 import io.kvasir.proto.internal.v1.WriteOperation;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /// A decoder from wire write operations to the commands that the leader evaluates.
@@ -98,10 +99,11 @@ public final class CommandDecoder {
     }
 
     private static Optional<RequestToken> token(WriteOperation wire) {
-        if (wire.getClientRequestToken().isEmpty()) {
+        String token = wire.getClientRequestToken();
+        if (token.isEmpty()) {
             return Optional.empty();
         }
-        int bytes = wire.getClientRequestTokenBytes().size();
+        int bytes = token.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > Limits.CLIENT_REQUEST_TOKEN_BYTES_MAX) {
             throw new InvalidArgumentException(
                     "client_request_token has "
@@ -109,6 +111,6 @@ public final class CommandDecoder {
                             + " bytes; the limit is "
                             + Limits.CLIENT_REQUEST_TOKEN_BYTES_MAX);
         }
-        return Optional.of(new RequestToken(wire.getClientRequestToken(), Fingerprint.of(wire)));
+        return Optional.of(new RequestToken(token, Fingerprint.of(wire)));
     }
 }

@@ -6,7 +6,6 @@ import io.kvasir.model.capacity.CapacityUnits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Projection;
-import io.kvasir.model.item.Item;
 import io.kvasir.node.partition.format.StoredItem;
 import io.kvasir.node.partition.format.StoredValue;
 import io.kvasir.node.partition.index.VectorEntry;
@@ -18,7 +17,6 @@ import io.kvasir.proto.internal.v1.PointedItem;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class RangePageBuilder {
     private final ReadResponse.Builder response = ReadResponse.newBuilder();
     private final @Nullable Predicate<StoredItem> filter;
-    private final Function<StoredValue, @Nullable Item> projection;
+    private final Reader.Encoder encoder;
     private final boolean hasExpression;
     private final boolean countOnly;
     private final boolean pointed;
@@ -53,7 +51,7 @@ final class RangePageBuilder {
         this.brief = brief;
         this.hidden = hidden;
         this.filter = filter == null ? null : Reader.matcher(filter);
-        this.projection = Reader.projector(projection);
+        this.encoder = new Reader.Encoder(projection);
         this.hasExpression = filter != null || projection != null;
         this.countOnly = read.getCountOnly();
         this.pointed = read.getLocalIndex().getWithPointers();
@@ -135,7 +133,7 @@ final class RangePageBuilder {
         }
         passed++;
         if (!countOnly) {
-            response.addItems(Reader.wire(item, projection.apply(item)));
+            response.addItems(encoder.wire(item));
         }
         return true;
     }

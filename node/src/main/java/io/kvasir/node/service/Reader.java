@@ -5,7 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.expression.BoundCondition;
 import io.kvasir.model.expression.Projection;
-import io.kvasir.model.item.Item;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.table.Index;
 import io.kvasir.node.partition.KnownTables;
@@ -84,7 +83,7 @@ public final class Reader {
         // Single gets: a RocksDB multi-get saves less than a microsecond per key.
         Projection projection =
                 read.hasProjection() ? expressions.projection(read.getProjection()) : null;
-        Function<StoredValue, @Nullable Item> projected = projector(projection);
+        Encoder encoder = new Encoder(projection);
         long itemBytes = 0;
         ReadResponse.Builder response = ReadResponse.newBuilder();
         for (int i = 0; i < read.getKeysCount(); i++) {
@@ -105,9 +104,7 @@ public final class Reader {
                     response.addItems(
                             hidden.is(key, item)
                                     ? hidden(item)
-                                    : limited(
-                                            wire(item, projected.apply(item)),
-                                            read.getItemBytesMax()));
+                                    : limited(encoder.wire(item), read.getItemBytesMax()));
                     memory.accept(response.getItems(i).getItem().size());
                 }
             }
@@ -202,34 +199,41 @@ public final class Reader {
         return new PointedPage(page(read, tier, hidden), read, owned, index, tier).read(store);
     }
 
-    /// Returns a function that projects an item, or yields null if there is no projection.
-    static Function<StoredValue, @Nullable Item> projector(@Nullable Projection projection) {
-        if (projection == null) {
-            return _ -> null;
-        }
-        PathSelection selection = PathSelection.of(projection.paths());
-        return item -> projection.project(selection.decode(item.get().attributes()));
-    }
-
     static Predicate<StoredItem> matcher(BoundCondition filter) {
         PathSelection selection = PathSelection.of(filter.paths());
         return item -> filter.test(selection.decode(item.attributes()));
     }
 
-    /// @param projected replaces the whole item; null sends the stored bytes unchanged
-    static io.kvasir.proto.internal.v1.StoredItem wire(StoredValue item, @Nullable Item projected) {
-        return io.kvasir.proto.internal.v1.StoredItem.newBuilder()
-                .setFound(true)
-                .setItem(
-                        projected == null
-                                ? UnsafeByteOperations.unsafeWrap(
+    /// The encoder of one response's items. Without a projection, they share the stored bytes.
+    static final class Encoder {
+        private final io.kvasir.proto.internal.v1.StoredItem.Builder wire =
+                io.kvasir.proto.internal.v1.StoredItem.newBuilder().setFound(true);
+        private final Function<StoredValue, ByteString> attributes;
+
+        Encoder(@Nullable Projection projection) {
+            if (projection == null) {
+                attributes =
+                        item ->
+                                UnsafeByteOperations.unsafeWrap(
                                         item.array(),
                                         StoredItem.HEADER_BYTES,
-                                        item.attributeBytes())
-                                : ItemCodec.toBytes(projected))
-                .setVersion(item.version())
-                .setSizeBytes(item.sizeBytes())
-                .build();
+                                        item.attributeBytes());
+            } else {
+                PathSelection selection = PathSelection.of(projection.paths());
+                attributes =
+                        item ->
+                                ItemCodec.toBytes(
+                                        projection.project(
+                                                selection.decode(item.get().attributes())));
+            }
+        }
+
+        io.kvasir.proto.internal.v1.StoredItem wire(StoredValue item) {
+            return wire.setItem(attributes.apply(item))
+                    .setVersion(item.version())
+                    .setSizeBytes(item.sizeBytes())
+                    .build();
+        }
     }
 
     static ByteString bytes(Bytes bytes) {

@@ -82,8 +82,7 @@ final class RequestCosts {
     long estimate(Shape shape, DataRequest<?> request) {
         return switch (request) {
             case PutItem put -> bytes(put.item());
-            case BatchWrite batch ->
-                    batch.entries().stream().mapToLong(RequestCosts::carriedBytes).sum();
+            case BatchWrite batch -> carriedBytes(batch);
             default -> {
                 Average average = average(shape);
                 yield request instanceof Scan || average.largeShare >= LARGE_SHARE_MIN
@@ -122,8 +121,22 @@ final class RequestCosts {
         return averages.isEmpty() ? Average.NONE : averages.getOrDefault(shape, Average.NONE);
     }
 
-    private static long carriedBytes(BatchWrite.Entry entry) {
-        return entry.write() instanceof BatchWrite.Write.Put put ? bytes(put.item()) : 0;
+    private static long carriedBytes(BatchWrite batch) {
+        long bytes = 0;
+        for (BatchWrite.Entry entry : batch.entries()) {
+            bytes += entry.write() instanceof BatchWrite.Write.Put put ? bytes(put.item()) : 0;
+        }
+        return bytes;
+    }
+
+    private static long bytes(BatchGetReply batch) {
+        long bytes = 0;
+        for (BatchGetReply.ItemsOfTable table : batch.tables()) {
+            for (EncodedItem item : table.items()) {
+                bytes += bytes(item);
+            }
+        }
+        return bytes;
     }
 
     private static long processedBytes(@Nullable Object reply) {
@@ -133,11 +146,7 @@ final class RequestCosts {
             case WriteReply write -> (long) (write.units().table() * Limits.WRITE_UNIT_BYTES);
             case Page page -> page.scannedBytes();
             case SearchReply search -> search.scannedBytes();
-            case BatchGetReply batch ->
-                    batch.tables().stream()
-                            .flatMap(table -> table.items().stream())
-                            .mapToLong(RequestCosts::bytes)
-                            .sum();
+            case BatchGetReply batch -> bytes(batch);
             case TransactGetReply read ->
                     read.items().stream().mapToLong(TransactGetReply.Found::sizeBytes).sum();
             case TransactionOutcome.Committed committed ->

@@ -92,6 +92,8 @@ public final class BatchScope {
                 return;
             }
         }
-        deferred.add(new Gathered<>(receiver, new ArrayList<>(List.of(item))));
+        List<T> items = new ArrayList<>(2);
+        items.add(item);
+        deferred.add(new Gathered<>(receiver, items));
     }
 }

@@ -26,7 +26,9 @@ public record ReadOptions(
     }
 
     public ReadOptions withSession(SessionToken token) {
-        return new ReadOptions(consistency, token, withExpired, expiryAttribute, allowance);
+        return token.isEmpty() && session.isEmpty()
+                ? this
+                : new ReadOptions(consistency, token, withExpired, expiryAttribute, allowance);
     }
 
     public ReadOptions withExpired(boolean wanted) {

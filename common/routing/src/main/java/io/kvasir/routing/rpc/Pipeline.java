@@ -79,9 +79,10 @@ public final class Pipeline {
     public <Q extends MessageLite, R extends MessageLite> CompletableFuture<CallResult<R>> send(
             Method<Q, R> method, Q request, Deadline deadline) {
         var result = isSmall(request) ? sendShared(method, request, deadline) : null;
-        if (result == null) {
-            result = UnaryCall.send(channel, method.unary(), request, deadline);
+        if (result != null) {
+            return result;
         }
+        result = UnaryCall.send(channel, method.unary(), request, deadline);
         return request instanceof ReadRequest read && isProbablySmall(read)
                 ? result.thenApply(this::noteSize)
                 : result;
@@ -101,11 +102,16 @@ public final class Pipeline {
     }
 
     private <R extends MessageLite> CallResult<R> noteSize(CallResult<R> result) {
-        if (result instanceof CallResult.Responded<R>(R reply)
-                && reply.getSerializedSize() >= LARGE_BYTES) {
-            sharesReadsFromNanos = nanoTime.getAsLong() + AFTER_LARGE_NANOS;
+        if (result instanceof CallResult.Responded<R>(ReadResponse reply)) {
+            onRead(reply);
         }
         return result;
+    }
+
+    private void onRead(ReadResponse reply) {
+        if (reply.getSerializedSize() >= LARGE_BYTES) {
+            sharesReadsFromNanos = nanoTime.getAsLong() + AFTER_LARGE_NANOS;
+        }
     }
 
     /// @return null if no call is open
@@ -127,7 +133,7 @@ public final class Pipeline {
                 && (present == null
                         || (present.isClosing() && now - openedNanos >= REOPEN_NANOS))) {
             openedNanos = now;
-            call = PipelineCall.open(channel, flusher, timer);
+            call = PipelineCall.open(channel, flusher, timer, this::onRead);
         }
     }
 

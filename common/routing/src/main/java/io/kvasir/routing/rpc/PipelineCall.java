@@ -13,6 +13,7 @@ import io.kvasir.proto.internal.v1.PipelineRequest;
 import io.kvasir.proto.internal.v1.PipelineRequests;
 import io.kvasir.proto.internal.v1.PipelineResponse;
 import io.kvasir.proto.internal.v1.PipelineResponses;
+import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StorageGrpc;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,7 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
     private final ClientCall<PipelineRequests, PipelineResponses> call;
     private final Executor flusher;
     private final Timer timer;
+    private final Consumer<ReadResponse> onRead;
     private final ArrayDeque<Request<?, ?>> unsent = new ArrayDeque<>();
     private final Map<Long, Request<?, ?>> sent = new HashMap<>();
     private final Runnable flush = this::flush;
@@ -88,17 +91,22 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
     /// scheduled.
     private @Nullable Deadline nextSweep;
 
-    private PipelineCall(Channel channel, Executor flusher, Timer timer) {
+    private PipelineCall(
+            Channel channel, Executor flusher, Timer timer, Consumer<ReadResponse> onRead) {
+        this.onRead = onRead;
         this.call = channel.newCall(StorageGrpc.getPipelineMethod(), CallOptions.DEFAULT);
         this.flusher = flusher;
         this.timer = timer;
     }
 
     /// Opens the call outside the caller's gRPC context, whose end would cancel it.
-    static PipelineCall open(Channel channel, Executor flusher, Timer timer) {
+    ///
+    /// @param onRead sees the response to each read before its caller does
+    static PipelineCall open(
+            Channel channel, Executor flusher, Timer timer, Consumer<ReadResponse> onRead) {
         Context caller = Context.ROOT.attach();
         try {
-            PipelineCall opened = new PipelineCall(channel, flusher, timer);
+            PipelineCall opened = new PipelineCall(channel, flusher, timer, onRead);
             opened.call.start(opened, new Metadata());
             opened.call.request(Integer.MAX_VALUE);
             return opened;
@@ -181,6 +189,9 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
     }
 
     private void complete(PipelineResponse response) {
+        if (response.hasRead()) {
+            onRead.accept(response.getRead());
+        }
         Request<?, ?> request;
         synchronized (this) {
             request = sent.remove(response.getId());

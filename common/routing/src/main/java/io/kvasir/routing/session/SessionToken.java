@@ -97,7 +97,8 @@ public final class SessionToken {
 
     public ByteString toBytes() {
         var wire = io.kvasir.proto.internal.v1.SessionToken.newBuilder().setOverflow(overflow);
-        for (Position position : positions) {
+        for (int i = 0; i < positions.size(); i++) {
+            Position position = positions.get(i);
             SessionPosition.Builder entry =
                     SessionPosition.newBuilder()
                             .setPartition(position.partition().value())
