@@ -12,24 +12,24 @@ public final class BulkDelete {
         this.wire = wire.build();
     }
 
-    /// Selects the items of a query: a partition key, optionally with a range of sort keys and a
-    /// filter.
+    /// Selects the items of a query: a partition key of the table or of an index, optionally with a
+    /// range of sort keys and a filter.
     ///
-    /// @throws IllegalArgumentException if the query has an index, a limit, a cursor or a
-    ///   projection, or only counts
+    /// @throws IllegalArgumentException if the query has a limit, a cursor or a projection, or only
+    ///   counts
     public static BulkDelete of(Query query) {
         PageSettings page = query.page();
-        if (query.index().isPresent()
-                || page.limit() != 0
+        if (page.limit() != 0
                 || page.start().isPresent()
                 || page.countOnly()
                 || !page.projection().isEmpty()) {
             throw new IllegalArgumentException(
-                    "the query of a bulk delete can have only a key condition on the table and a filter");
+                    "the query of a bulk operation can have only a key condition, an index and a filter");
         }
         StartBulkDeleteRequest.Builder wire =
                 request(query.table(), query.keyCondition().joined(page.filter(), ""))
-                        .setKeyConditionExpression(query.keyCondition().text());
+                        .setKeyConditionExpression(query.keyCondition().text())
+                        .setIndexName(query.index().orElse(""));
         return new BulkDelete(
                 page.filter().isEmpty() ? wire : wire.setFilterExpression(page.filter().text()));
     }
@@ -42,6 +42,11 @@ public final class BulkDelete {
     /// Selects all items of a table.
     public static BulkDelete allItems(String table) {
         return new BulkDelete(request(table, Expression.NONE).setAllItems(true));
+    }
+
+    /// Selects only among the items of a secondary index, which must project what the filter names.
+    public BulkDelete index(String name) {
+        return new BulkDelete(wire.toBuilder().setIndexName(name));
     }
 
     /// Only counts the selected items.

@@ -33,6 +33,17 @@ public final class BulkOperations {
                 Kind.REPEATABLE_WRITE);
     }
 
+    /// Starts an update, which continues without this client. Items that the update does not fit
+    /// are counted as failed, and make it end as `COMPLETED_WITH_ERRORS`.
+    ///
+    /// @throws IllegalArgumentException if its expressions define a placeholder differently
+    public BulkOperation update(BulkUpdate request) {
+        return calls.call(
+                BulkOperationsGrpc.getStartBulkUpdateMethod(),
+                request.toWire(),
+                Kind.REPEATABLE_WRITE);
+    }
+
     /// Returns the state and progress of an operation.
     public BulkOperation describe(String id) {
         return calls.call(
@@ -54,7 +65,7 @@ public final class BulkOperations {
         return ended;
     }
 
-    /// Lists bulk deletes and bulk puts, newest first. It reads all pages.
+    /// Lists bulk updates, deletes and puts, newest first. It reads all pages.
     public List<BulkOperation> list() {
         List<BulkOperation> operations = new ArrayList<>();
         ListBulkOperationsRequest.Builder next = ListBulkOperationsRequest.newBuilder();

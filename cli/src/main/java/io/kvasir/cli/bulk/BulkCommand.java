@@ -8,6 +8,7 @@ import io.kvasir.client.BulkOperations;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.proto.v1.BulkOperation;
 import io.kvasir.runtime.json.Json;
+import io.kvasir.runtime.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -16,11 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The `bulk` command, which manages bulk deletes and bulk puts.
+/// The `bulk` command, which manages bulk updates, deletes and puts.
 @Command(
         name = "bulk",
-        description = "Change many items on the server: delete, list, describe, cancel.",
-        subcommands = BulkDeleteCommand.class,
+        description = "Change many items on the server: update, delete, list, describe, cancel.",
+        subcommands = {BulkUpdateCommand.class, BulkDeleteCommand.class},
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND")
 public final class BulkCommand {
@@ -32,7 +33,7 @@ public final class BulkCommand {
 
     @Command(
             name = "list",
-            description = "List bulk deletes and bulk puts, newest first.",
+            description = "List bulk updates, deletes and puts, newest first.",
             mixinStandardHelpOptions = true)
     int list(@Mixin Connection connection, @Mixin Output output) {
         return show(connection, output, BulkOperations::list);
@@ -101,22 +102,33 @@ public final class BulkCommand {
         operations.stream()
                 .filter(each -> !each.getError().isEmpty())
                 .forEach(each -> screen.warn(each.getId() + ": " + each.getError()));
+        operations.stream()
+                .filter(each -> !each.getFirstFailure().isEmpty())
+                .forEach(each ->
+                        screen.warn(
+                                each.getId()
+                                        + ": the first item that failed: "
+                                        + each.getFirstFailure()));
     }
 
     private static Json json(BulkOperation operation) {
-        return Json.object()
-                .put("id", operation.getId())
-                .put("kind", operation.getKind().name())
-                .put("table", operation.getTable())
-                .put("state", operation.getState().name())
-                .put("dryRun", operation.getDryRun())
-                .put("readItems", operation.getReadItems())
-                .put("changedItems", operation.getChangedItems())
-                .put("skippedItems", operation.getSkippedItems())
-                .put("failedItems", operation.getFailedItems())
-                .put("fraction", operation.getFraction())
-                .put("startTimeMs", operation.getStartTimeMs())
-                .put("endTimeMs", operation.getEndTimeMs())
-                .put("error", operation.getError());
+        JsonObject json =
+                Json.object()
+                        .put("id", operation.getId())
+                        .put("kind", operation.getKind().name())
+                        .put("table", operation.getTable())
+                        .put("state", operation.getState().name())
+                        .put("dryRun", operation.getDryRun())
+                        .put("readItems", operation.getReadItems())
+                        .put("changedItems", operation.getChangedItems())
+                        .put("skippedItems", operation.getSkippedItems())
+                        .put("failedItems", operation.getFailedItems())
+                        .put("fraction", operation.getFraction())
+                        .put("startTimeMs", operation.getStartTimeMs())
+                        .put("endTimeMs", operation.getEndTimeMs())
+                        .put("error", operation.getError());
+        return operation.getKind() == BulkOperation.Kind.UPDATE
+                ? json.put("firstFailure", operation.getFirstFailure())
+                : json;
     }
 }

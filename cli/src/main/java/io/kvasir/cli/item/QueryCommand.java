@@ -16,17 +16,12 @@ import io.kvasir.client.KvasirClient;
 import io.kvasir.client.PageResult;
 import io.kvasir.client.Query;
 import io.kvasir.client.TableDescription;
-import io.kvasir.model.Plural;
-import io.kvasir.model.error.InvalidArgumentException;
-import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.key.KeySchema;
 import io.kvasir.model.key.KeySchema.KeyAttribute;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -74,7 +69,7 @@ public final class QueryCommand implements Callable<Integer> {
             TableDescription description = client.describeTable(table);
             KeySchema schema = order.schema(description);
             KeyText keys = new KeyText(schema, screen);
-            Query query = sortKey.apply(ofPartition(order.partitionKey(description)), keys);
+            Query query = sortKey.apply(order.query(description, partitionKey, screen), keys);
             query = reading.apply(query);
             Sample sample = Sample.of(client, query, Sample.ITEMS_USUAL);
             query =
@@ -95,42 +90,5 @@ public final class QueryCommand implements Callable<Integer> {
             reading.session().printToken(screen);
         }
         return 0;
-    }
-
-    /// @throws InvalidArgumentException unless there is one value for each partition key attribute
-    static void requireValueCount(List<KeyAttribute> attributes, List<String> values) {
-        if (attributes.size() == values.size()) {
-            return;
-        }
-        String names = String.join(", ", attributes.stream().map(KeyAttribute::name).toList());
-        String problem =
-                "expected %s for the partition key (%s), but got %d"
-                        .formatted(Plural.of(attributes.size(), "value"), names, values.size());
-        if (values.size() < attributes.size()) {
-            throw new InvalidArgumentException(problem);
-        }
-        String example = attributes.size() == 1 ? ": '" + String.join(" ", values) + "'" : "";
-        throw new InvalidArgumentException(
-                problem
-                        + "; put a value that contains spaces in quotes"
-                        + example
-                        + ". To match a sort key, use --eq");
-    }
-
-    private Query ofPartition(List<KeyAttribute> attributes) {
-        requireValueCount(attributes, partitionKey);
-        @Nullable Query query = null;
-        for (int i = 0; i < attributes.size(); i++) {
-            KeyAttribute attribute = attributes.get(i);
-            AttributeValue value =
-                    new KeyText(new KeySchema(attribute, Optional.empty()), screen)
-                            .partitionKey(partitionKey.get(i));
-            query =
-                    query == null
-                            ? Query.of(table, attribute.name(), value)
-                            : query.sortKey(attribute.name(), "=", value);
-        }
-        Query whole = Objects.requireNonNull(query, "the key must have at least one attribute");
-        return order.index().map(whole::index).orElse(whole);
     }
 }

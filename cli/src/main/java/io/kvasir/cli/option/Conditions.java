@@ -77,7 +77,11 @@ public final class Conditions {
     /// The placeholders of the condition, and of an update's SET clauses.
     public Definitions placeholders(
             PlaceholderOptions options, ValueTypes types, List<String> setActions) {
-        return options.typed(types, ExpressionKind.CONDITION, condition, setActions);
+        return options.typed(
+                types,
+                ExpressionKind.CONDITION,
+                condition,
+                setActions.stream().map(each -> "SET " + each).toList());
     }
 
     public <T extends WriteRequest<T>> T apply(

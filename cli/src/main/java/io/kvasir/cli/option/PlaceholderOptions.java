@@ -62,24 +62,23 @@ public final class PlaceholderOptions {
 
     /// A placeholder has one value in a request, so all its expressions determine the type.
     ///
-    /// @param setActions SET clauses without the keyword
+    /// @param updates update expressions
     /// @throws InvalidArgumentException if an expression is malformed, or a value cannot have the
     ///   type of its key
-    Definitions typed(
+    public Definitions typed(
             ValueTypes types,
             ExpressionKind kind,
             @Nullable String condition,
-            List<String> setActions) {
+            List<String> updates) {
         Map<String, String> attributes = parser.assignments(names);
-        String all = Objects.requireNonNullElse(condition, "") + " " + String.join(" ", setActions);
+        String all = Objects.requireNonNullElse(condition, "") + " " + String.join(" ", updates);
         Map<String, String> texts = Definitions.usedIn(all, parser.assignments(values));
         ValueUses uses = new ValueUses(attributes);
         if (!texts.isEmpty()) {
             if (condition != null && !condition.isEmpty()) {
                 uses.add(ConditionExpression.parse(kind, condition).condition());
             }
-            setActions.forEach(
-                    each -> UpdateExpression.parse("SET " + each).actions().forEach(uses::add));
+            updates.forEach(each -> UpdateExpression.parse(each).actions().forEach(uses::add));
         }
         Map<String, AttributeValue> typed = new LinkedHashMap<>();
         texts.forEach((name, text) ->

@@ -203,7 +203,7 @@ public final class Console implements Page.Source {
     private Json routers(TableFilter filter, Optional<OfferedActions> actions) {
         Predicate<JobReport> isListed =
                 job ->
-                        !job.getKind().equals("bulk-operation")
+                        !job.getKind().startsWith("bulk-operation")
                                 || actions.map(each -> each.listsBulkJob(job.getId())).orElse(true);
         return Json.array(
                 routers.reports(),

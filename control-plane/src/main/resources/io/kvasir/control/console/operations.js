@@ -27,7 +27,7 @@ const ENDED = [
 const BULK = [
   ['Job', (job) => [h('strong', {}, words(job.kind), job.dryRun && ', dry run'), h('code', { class: 'value quiet' }, job.id)]],
   ['Table', (job) => h('p', {}, link(`#/tables/${job.table}`, job.table))],
-  ['State', (job) => [pill(job.state), isRunning(job) && h('div', {}, progress(job)), quiet(job.error)]],
+  ['State', (job) => [pill(job.state), isRunning(job) && h('div', {}, progress(job)), quiet(job.error || job.firstFailure)]],
   ['Started', (job) => [moment(job.startTimeMs), quiet(isRunning(job) ? `${span(Date.now() - job.startTimeMs)} ago` : `took ${span(job.endTimeMs - job.startTimeMs)}`)]],
   figure('Read', (job) => job.readItems, count),
   figure('Changed', (job) => job.changedItems, count),
@@ -51,7 +51,7 @@ export function operationsPage(page) {
   page.onCluster(({ operations, at }) => ended.show(operations.filter((each) => each.endedAt).map((each) => ({ ...each, now: at }))), ended.say);
   page.poll(5000, () => call('ListBulkOperations', {}), (found) => bulk.show(found.operations.sort((a, b) => isRunning(b) - isRunning(a)),
     found.lastEvaluatedId ? ['There are older ones: see ', h('code', {}, 'kvasir bulk list'), '.'] : undefined), bulk.say);
-  return [card('Cluster operations in progress', null, runningOperations(page, ROWS_MAX, (job) => job.kind !== BULK_KIND)), card('Bulk jobs', null, bulk), card('Recently ended', null, ended)];
+  return [card('Cluster operations in progress', null, runningOperations(page, ROWS_MAX, (job) => !job.kind.startsWith(BULK_KIND))), card('Bulk jobs', null, bulk), card('Recently ended', null, ended)];
 }
 
 export function runningOperations(page, rowsMax, isListed = () => true) {

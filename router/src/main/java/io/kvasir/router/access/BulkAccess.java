@@ -1,10 +1,10 @@
 package io.kvasir.router.access;
 
-import io.kvasir.access.policy.ConditionKey;
 import io.kvasir.archive.interchange.BulkLayout;
 import io.kvasir.jobs.bulk.BulkJob;
 import io.kvasir.jobs.bulk.BulkRights;
-import io.kvasir.jobs.bulk.DeleteSelection;
+import io.kvasir.jobs.bulk.BulkSelection;
+import io.kvasir.jobs.bulk.SelectingRequest;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.item.Item;
@@ -13,12 +13,10 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.BulkPutRequest;
 import io.kvasir.proto.internal.v1.BulkState;
-import io.kvasir.proto.v1.StartBulkDeleteRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.request.DataRequest;
 import io.kvasir.routing.request.Page;
 import io.kvasir.routing.request.Query;
-import io.kvasir.routing.request.ReturnValues;
 import io.kvasir.routing.request.Scan;
 import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.WriteOptions;
@@ -26,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// The authorization of bulk puts and deletes: of the calls in both APIs, and of the running jobs.
+/// The authorization of bulk operations: of the calls in both APIs, and of the running jobs.
 /// Methods block.
 public record BulkAccess(RequestGuard guard) implements BulkRights {
     private static final ItemPermissions ITEMS = new ItemPermissions();
@@ -76,18 +74,15 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
                                 request.getOutputBucket(), BulkLayout.directory(request))));
     }
 
-    public void requireStart(StartBulkDeleteRequest request) {
-        TableName name = new TableName(request.getTable());
-        guard.precheck(
-                Permission.dynamoDb(
-                        request.getDryRun() ? readAction(request) : "DeleteItem",
-                        Resource.of(name)));
+    public void requireStart(SelectingRequest request) {
+        TableName name = new TableName(request.table());
+        guard.precheck(request.dryRun() ? read(request) : write(request));
         Table table =
                 guard.described(name)
                         .orElseThrow(() ->
                                 new RequestFailedException(
                                         ErrorCode.TABLE_NOT_FOUND, "Table not found: " + name));
-        requireDelete(request, table);
+        requireSelected(request, table);
     }
 
     @Override
@@ -95,35 +90,50 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
         if (job.hasPut()) {
             guard.check(on(PUT, table).optimistic(), Optional.of(table));
         } else {
-            requireDelete(job.getDelete(), table);
+            requireSelected(SelectingRequest.of(job), table);
         }
     }
 
     /// Each action is decided for the whole selection: one partition key, or all of them.
-    private void requireDelete(StartBulkDeleteRequest request, Table table) {
-        DataRequest<Page> keys = new DeleteSelection(request, table).keys(Optional.empty(), 0);
-        UnaryOperator<Permission> selected =
+    private void requireSelected(SelectingRequest request, Table table) {
+
+        BulkSelection selection = new BulkSelection(request, table);
+        UnaryOperator<Permission> onItems =
                 action ->
-                        keys instanceof Query query
-                                ? ITEMS.query(action, table, query)
-                                : ITEMS.scan(action.onAllKeys(), (Scan) keys);
-        if (!request.getDryRun()) {
+                        ITEMS.write(
+                                        action,
+                                        table,
+                                        List.of(selection.anyKey()),
+                                        request.update().orElse(""),
+                                        selection.ifStillSelected())
+                                .getFirst();
+        if (!request.dryRun()) {
+            guard.grant(onItems.apply(write(request)), Optional.of(table));
+        }
+        if (request.dryRun() || request.filter().isPresent() || request.index().isPresent()) {
+            DataRequest<Page> keys = selection.keys(Optional.empty(), 0);
             guard.grant(
-                    selected.apply(on("DeleteItem", table))
-                            .with(ConditionKey.SELECT, List.of())
-                            .with(ConditionKey.RETURN_VALUES, ReturnValues.NONE.name()),
+                    keys instanceof Query query
+                            ? ITEMS.query(read(request), table, query)
+                            : ITEMS.scan(read(request), (Scan) keys),
                     Optional.of(table));
         }
-        if (request.getDryRun() || request.hasFilterExpression()) {
-            guard.grant(selected.apply(on(readAction(request), table)), Optional.of(table));
-        }
+        String bulk = request.update().isPresent() ? "BulkUpdateItems" : "BulkDeleteItems";
         guard.grantUnlessDenied(
-                selected.apply(Permission.kvasir("BulkDeleteItems", Resource.of(table.name()))),
+                onItems.apply(Permission.kvasir(bulk, Resource.of(table.name()))),
                 Optional.of(table));
     }
 
-    private static String readAction(StartBulkDeleteRequest request) {
-        return request.hasKeyConditionExpression() ? "Query" : "Scan";
+    private static Permission write(SelectingRequest request) {
+        return Permission.dynamoDb(
+                request.update().isPresent() ? "UpdateItem" : "DeleteItem",
+                Resource.of(new TableName(request.table())));
+    }
+
+    private static Permission read(SelectingRequest request) {
+        return Permission.dynamoDb(
+                request.keyCondition().isPresent() ? "Query" : "Scan",
+                Resource.of(new TableName(request.table())).index(request.index()));
     }
 
     /// Requires the permission of a bulk put, and that no policy denies `PutItem`. Policies written
@@ -162,12 +172,12 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
     }
 
     /// Requires the permission to describe or cancel a bulk operation. The caller who started a
-    /// bulk delete needs no Allow for that, but a Deny still applies.
+    /// bulk update or delete needs no Allow for that, but a Deny still applies.
     ///
     /// @param job empty if it does not exist
     public void requireOn(String action, String id, Optional<BulkJob> job) {
         Permission permission = Permission.dynamoDb(action, Resource.bulkOperation(id));
-        if (job.filter(this::isOwnDelete).isPresent()) {
+        if (job.filter(this::isOwnSelection).isPresent()) {
             guard.grantUnlessDenied(permission, Optional.empty());
         } else {
             guard.require(permission);
@@ -175,14 +185,14 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
     }
 
     public boolean mayDescribe(BulkJob job) {
-        return isOwnDelete(job)
+        return isOwnSelection(job)
                 || guard.allows(
                         Permission.dynamoDb(
                                 "DescribeBulkOperation", Resource.bulkOperation(job.id())));
     }
 
-    private boolean isOwnDelete(BulkJob job) {
-        return job.state().hasDelete() && guard.isOwner(job.state().getOwner());
+    private boolean isOwnSelection(BulkJob job) {
+        return !job.state().hasPut() && guard.isOwner(job.state().getOwner());
     }
 
     private static Permission on(String action, Table table) {

@@ -100,6 +100,9 @@ public record OfflineCheck(
             case "BulkDeleteItems" ->
                     throw new InvalidArgumentException(
                             "only a Deny of BulkDeleteItems has an effect; name DeleteItem");
+            case "BulkUpdateItems" ->
+                    throw new InvalidArgumentException(
+                            "only a Deny of BulkUpdateItems has an effect; name UpdateItem");
             case "ListTables" -> Resource.TABLES;
             case "ListBackups",
                     "ListExports",

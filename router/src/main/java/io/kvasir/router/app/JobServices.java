@@ -9,6 +9,7 @@ import io.kvasir.jobs.CommonLevel;
 import io.kvasir.jobs.FailingJobs;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobClock;
+import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobRunner;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.TableJobStore;
@@ -124,7 +125,10 @@ final class JobServices {
         backups.useSchedule(config.jobs().backupSchedule());
         backups.measure(registry);
         transfers = new Transfers(core, jobs, archives, backups, backups::parts);
-        bulk = new BulkJobs(BulkContext.of(core, jobs, cache.dataWithExpired(), archives));
+        bulk =
+                new BulkJobs(
+                        BulkContext.of(
+                                core, jobs, cache.dataWithExpired(), cache.data(), archives));
         tables = core.tables();
         region = config.dynamodb().region();
         strong = new StrongTables(core);
@@ -246,7 +250,8 @@ final class JobServices {
 
     void start(Optional<AccessControl> access, MeterRegistry registry, Closing parts) {
         this.access = access;
-        runner.register(BulkJobs.KIND, Integer.MAX_VALUE, bulk.handler(this::rights));
+        JobHandler handler = bulk.handler(this::rights);
+        BulkJobs.KINDS.forEach(kind -> runner.register(kind, Integer.MAX_VALUE, handler));
         measureJobs();
         // Closed first, so that no job outlives what it uses.
         parts.add(runner).start();

@@ -28,6 +28,11 @@ public record BulkOperationsService(BulkJobs jobs, CallDispatcher dispatcher)
                                 jobs.startDelete(request, BulkAccess.owner(caller), caller)
                                         .description())
                 .blocking(
+                        BulkOperationsGrpc.getStartBulkUpdateMethod(),
+                        (request, caller) ->
+                                jobs.startUpdate(request, BulkAccess.owner(caller), caller)
+                                        .description())
+                .blocking(
                         BulkOperationsGrpc.getDescribeBulkOperationMethod(),
                         (request, caller) -> authorized(request.getId(), caller).description())
                 .blocking(

@@ -2,6 +2,7 @@ package io.kvasir.router.grpc;
 
 import io.grpc.MethodDescriptor;
 import io.kvasir.access.policy.ConditionKey;
+import io.kvasir.jobs.bulk.SelectingRequest;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.table.TableName;
@@ -34,6 +35,7 @@ import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.SettleChangesRequest;
 import io.kvasir.proto.v1.StartBulkDeleteRequest;
+import io.kvasir.proto.v1.StartBulkUpdateRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.Tag;
 import io.kvasir.proto.v1.TakeChangesRequest;
@@ -289,7 +291,15 @@ final class MethodRules {
                 new Rule<StartBulkDeleteRequest>(
                         Check.ONCE_AND_ITEMS,
                         _ -> List.of(),
-                        (request, guard) -> new BulkAccess(guard).requireStart(request)));
+                        (request, guard) ->
+                                new BulkAccess(guard).requireStart(SelectingRequest.of(request))));
+        rules.put(
+                BulkOperationsGrpc.getStartBulkUpdateMethod().getFullMethodName(),
+                new Rule<StartBulkUpdateRequest>(
+                        Check.ONCE_AND_ITEMS,
+                        _ -> List.of(),
+                        (request, guard) ->
+                                new BulkAccess(guard).requireStart(SelectingRequest.of(request))));
         add(
                 BulkOperationsGrpc.getDescribeBulkOperationMethod(),
                 Check.ONCE_AND_ITEMS,

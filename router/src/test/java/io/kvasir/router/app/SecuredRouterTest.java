@@ -150,6 +150,7 @@ class SecuredRouterTest {
             RestoreItems | dynamodb:RestoreTableToPointInTime | things | @T
             StartBulkDelete | dynamodb:DeleteItem | things | @T all_items:true
             StartBulkDelete | dynamodb:Scan | things | @T all_items:true dry_run:true
+            StartBulkUpdate | dynamodb:UpdateItem | things | @T all_items:true update_expression:'REMOVE absent'
             DescribeBulkOperation | dynamodb:DescribeBulkOperation | | id:'1'
             CancelBulkOperation | dynamodb:CancelBulkOperation | | id:'1'
             ListBulkOperations | dynamodb:ListBulkOperations | |

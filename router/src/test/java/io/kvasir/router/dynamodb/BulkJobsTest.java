@@ -18,6 +18,7 @@ import io.kvasir.jobs.MemoryJobStore;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJob;
 import io.kvasir.jobs.bulk.BulkJobs;
+import io.kvasir.jobs.bulk.SelectingRequest;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.FailureCause;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -120,6 +121,8 @@ class BulkJobsTest {
                         new BulkContext(
                                 jobs,
                                 this::execute,
+                                null,
+                                null,
                                 cluster,
                                 archives,
                                 () -> nanos,
@@ -561,7 +564,7 @@ class BulkJobsTest {
     }
 
     private BulkJob startDelete(StartBulkDeleteRequest.Builder request) {
-        access("ann-key").requireStart(request.build());
+        access("ann-key").requireStart(SelectingRequest.of(request.build()));
         return bulk.startDelete(request.build(), owner("ann-key"), CALLER);
     }
 

@@ -55,6 +55,8 @@ final class LocalEndpoint implements AutoCloseable {
                                     new Jobs(new MemoryJobStore(), InstantSource.system()),
                                     null,
                                     null,
+                                    null,
+                                    null,
                                     Archives.NONE,
                                     null,
                                     null)),

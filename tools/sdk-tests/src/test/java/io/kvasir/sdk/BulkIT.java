@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -52,8 +53,8 @@ import software.amazon.awssdk.services.dynamodb.model.IdempotentParameterMismatc
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.StartBulkPutItemsRequest;
 
-/// Tests of bulk puts through the AWS SDK, and of bulk deletes through the command and the Java
-/// client.
+/// Tests of bulk puts through the AWS SDK, and of bulk updates and deletes through the command and
+/// the Java client.
 @ExtendWith(Cluster.class)
 class BulkIT {
     private static final Duration WAIT = Duration.ofMinutes(2);
@@ -188,6 +189,46 @@ class BulkIT {
     }
 
     @Test
+    void commandUpdatesEachItemOnceAlsoThroughTheIndexThatItChanges() {
+        client.createTable(
+                "BulkUpdated",
+                KEYS,
+                List.of(TableIndex.global("ranks", "id", KeyType.S).andSortKey("pos", KeyType.N)));
+        put("BulkUpdated");
+
+        assertThat(kvasir("update BulkUpdated --all-items")).startsWith("2 ");
+        assertThat(update("SET pos = n", "--filter attribute_not_exists(pos) --dry-run"))
+                .startsWith("0 would update 100 ");
+        assertThat(update("SET pos = n", "--filter attribute_not_exists(pos)"))
+                .startsWith("0 updated 100 ");
+        assertThat(update("ADD pos :n", "a --index ranks --ge 10 --value :n=100"))
+                .startsWith("0 updated 40 ");
+        assertThat(update("SET pos = pos + absent", "b --lt 3 --json"))
+                .startsWith("1 ")
+                .contains("\"failedItems\":3", "does not exist in the item");
+
+        assertThat(client.pages(Scan.of("BulkUpdated").strong()).items())
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 100)
+                                .mapToObj(i ->
+                                        item(i < 50 ? "a" : "b", i % 50)
+                                                .with(
+                                                        "pos",
+                                                        AttributeValue.of(
+                                                                i >= 10 && i < 50
+                                                                        ? i + 100
+                                                                        : i % 50)))
+                                .toList());
+        assertThat(kvasir("delete BulkUpdated --index ranks --filter pos>:p --value :p=99"))
+                .startsWith("0 deleted 40 ");
+        assertThat(kvasir("list")).containsPattern("update +BulkUpdated +COMPLETED");
+    }
+
+    private String update(String expression, String arguments) {
+        return kvasir("update BulkUpdated " + arguments, "--update", expression);
+    }
+
+    @Test
     void deleteEndsWithItsTable() {
         fill("BulkReplaced");
         String id =
@@ -202,6 +243,10 @@ class BulkIT {
 
     private void fill(String table) {
         client.createTable(table, KEYS);
+        put(table);
+    }
+
+    private void put(String table) {
         var puts =
                 IntStream.range(0, 100)
                         .mapToObj(i -> new BatchWrite.Put(table, item(i < 50 ? "a" : "b", i % 50)))
@@ -214,7 +259,7 @@ class BulkIT {
     }
 
     /// Returns the exit status and the output.
-    private String kvasir(String arguments) {
+    private String kvasir(String arguments, String... more) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Screen screen =
                 Screen.plain(
@@ -223,7 +268,12 @@ class BulkIT {
         int status =
                 Kvasir.run(
                         screen,
-                        ("bulk " + arguments + " --endpoint " + cluster.endpoint()).split(" +"));
+                        Stream.of(
+                                        ("bulk " + arguments + " --endpoint " + cluster.endpoint())
+                                                .split(" +"),
+                                        more)
+                                .flatMap(Stream::of)
+                                .toArray(String[]::new));
         return status + " " + out.toString(UTF_8);
     }
 

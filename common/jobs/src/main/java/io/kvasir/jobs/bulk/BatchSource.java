@@ -4,8 +4,8 @@ import io.kvasir.model.table.Table;
 import java.io.Closeable;
 import java.io.IOException;
 
-/// The part of a job in which puts and deletes differ. It keeps its position and counts in the
-/// job's state.
+/// The part of a job in which puts differ from updates and deletes. It keeps its position and
+/// counts in the job's state.
 interface BatchSource extends Closeable {
     boolean isExhausted() throws IOException;
 

@@ -5,7 +5,7 @@ import io.kvasir.jobs.transfer.TransferRecords;
 import io.kvasir.proto.internal.v1.BulkState;
 import io.kvasir.proto.v1.BulkOperation;
 
-/// A snapshot of a bulk put or delete.
+/// A snapshot of a bulk put, update or delete.
 public record BulkJob(Job job, BulkState state) {
     BulkJob(Job job) {
         this(job, job.state(BulkState.parser()));
@@ -19,11 +19,11 @@ public record BulkJob(Job job, BulkState state) {
         boolean isComplete = job.status() == Job.Status.SUCCEEDED;
         return BulkOperation.newBuilder()
                 .setId(id())
-                .setKind(state.hasPut() ? BulkOperation.Kind.PUT : BulkOperation.Kind.DELETE)
+                .setKind(kind())
                 .setState(status())
                 .setTable(state.getTable())
                 .setTableId(state.getTableId())
-                .setDryRun(state.getDelete().getDryRun())
+                .setDryRun(SelectingRequest.of(state).dryRun())
                 .setReadItems(state.getRead())
                 .setChangedItems(state.getChanged())
                 .setSkippedItems(state.getSkipped())
@@ -33,7 +33,17 @@ public record BulkJob(Job job, BulkState state) {
                 .setStartTimeMs(job.created().toEpochMilli())
                 .setEndTimeMs(job.status() == Job.Status.RUNNING ? 0 : job.updated().toEpochMilli())
                 .setError(job.error())
+                .setFirstFailure(state.getFirstFailure())
                 .build();
+    }
+
+    private BulkOperation.Kind kind() {
+        return switch (state.getRequestCase()) {
+            case PUT -> BulkOperation.Kind.PUT;
+            case UPDATE -> BulkOperation.Kind.UPDATE;
+            case DELETE -> BulkOperation.Kind.DELETE;
+            case REQUEST_NOT_SET -> BulkOperation.Kind.KIND_UNSPECIFIED;
+        };
     }
 
     BulkOperation.State status() {

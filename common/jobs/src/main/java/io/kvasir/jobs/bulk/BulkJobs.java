@@ -1,10 +1,12 @@
 package io.kvasir.jobs.bulk;
 
+import com.google.protobuf.Message;
 import io.kvasir.archive.interchange.BulkLayout;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
 import io.kvasir.jobs.transfer.TransferRecords;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.ErrorText;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -18,6 +20,7 @@ import io.kvasir.proto.internal.v1.BulkPutRequest;
 import io.kvasir.proto.internal.v1.BulkState;
 import io.kvasir.proto.v1.BulkOperation;
 import io.kvasir.proto.v1.StartBulkDeleteRequest;
+import io.kvasir.proto.v1.StartBulkUpdateRequest;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.DataPlane;
 import java.time.Duration;
@@ -28,11 +31,18 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The facade of bulk puts and deletes. Methods block, and throw `RequestFailedException` or
-/// `InvalidArgumentException`. The APIs authorize the calls, and a job checks its owner's rights
+/// The facade of bulk puts, updates and deletes. Methods block, and throw `RequestFailedException`
+/// or `InvalidArgumentException`. The APIs authorize the calls, and a job checks its owner's rights
 /// again before each batch.
 public final class BulkJobs {
-    public static final String KIND = "bulk-operation";
+    private static final String KIND = "bulk-operation";
+
+    /// The kind of updates, and of deletes through an index. Routers of 0.6.0 do not take these
+    /// jobs.
+    private static final String LEVEL_12_KIND = KIND + "-12";
+
+    /// The kinds of jobs that [#handler] runs.
+    public static final List<String> KINDS = List.of(KIND, LEVEL_12_KIND);
 
     /// The jobs that have requests in flight at a time in one router.
     private static final int SENDING_MAX = 4;
@@ -40,8 +50,9 @@ public final class BulkJobs {
     /// The puts that run at a time in one router. Each holds a listing and an open object.
     private static final int PUTS_MAX = 4;
 
-    /// A user needs few rights to start a slow delete, and must leave room for the jobs of others.
-    private static final int DELETES_PER_OWNER_MAX = 25;
+    /// A user needs few rights to start a slow update or delete, and must leave room for the jobs
+    /// of others.
+    private static final int SELECTIONS_PER_OWNER_MAX = 25;
 
     private static final Duration QUEUE_POLL = Duration.ofSeconds(2);
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
@@ -55,7 +66,7 @@ public final class BulkJobs {
 
     public BulkJobs(BulkContext context) {
         this.context = context;
-        this.records = new TransferRecords(context.jobs(), List.of(KIND), KEPT_MAX);
+        this.records = new TransferRecords(context.jobs(), KINDS, KEPT_MAX);
     }
 
     /// Returns the handler, which limits its own concurrency, so that a waiting job can still be
@@ -94,28 +105,54 @@ public final class BulkJobs {
     }
 
     public BulkJob startDelete(StartBulkDeleteRequest request, BulkOwner owner, Caller caller) {
-        if (request.getMaxWriteUnits() < 0) {
-            throw new InvalidArgumentException(
-                    "max_write_units is " + request.getMaxWriteUnits() + "; it must be at least 0");
-        }
-        // A newer client's field could narrow the selection.
+        requireKnownFields(request);
+        return startSelecting(
+                BulkState.newBuilder().setDelete(request).setOwner(owner),
+                request.getClientRequestToken(),
+                caller);
+    }
+
+    public BulkJob startUpdate(StartBulkUpdateRequest request, BulkOwner owner, Caller caller) {
+        requireKnownFields(request);
+        return startSelecting(
+                BulkState.newBuilder().setUpdate(request).setOwner(owner),
+                request.getClientRequestToken(),
+                caller);
+    }
+
+    /// A newer client's field could narrow the selection.
+    private static void requireKnownFields(Message request) {
         if (!request.getUnknownFields().asMap().isEmpty()) {
             throw new InvalidArgumentException(
                     "this router does not know the request's fields "
                             + request.getUnknownFields().asMap().keySet());
         }
-        String token = request.getClientRequestToken();
+    }
+
+    private BulkJob startSelecting(BulkState.Builder state, String token, Caller caller) {
+        SelectingRequest request = SelectingRequest.of(state);
+        if (request.maxUnits() < 0) {
+            throw new InvalidArgumentException(
+                    "max_write_units is " + request.maxUnits() + "; it must be at least 0");
+        }
+        if (request.needsLevel12() && !context.jobs().supports(Level.BULK_UPDATES)) {
+            throw new RequestFailedException(
+                    ErrorCode.UNSUPPORTED,
+                    "bulk updates and selections through an index need cluster level "
+                            + Level.BULK_UPDATES
+                            + " on all servers; see `kvasir cluster health`");
+        }
         return start(
-                BulkState.newBuilder()
-                        .setDelete(request)
-                        .setTable(request.getTable())
-                        .setOwner(owner),
+                state.setTable(request.table()),
                 token.isEmpty() ? UUID.randomUUID().toString() : token,
                 caller);
     }
 
     private BulkJob start(BulkState.Builder state, String token, Caller caller) {
-        int bytes = state.getPut().getSerializedSize() + state.getDelete().getSerializedSize();
+        int bytes =
+                state.getPut().getSerializedSize()
+                        + state.getUpdate().getSerializedSize()
+                        + state.getDelete().getSerializedSize();
         if (bytes > REQUEST_BYTES_MAX) {
             throw new InvalidArgumentException(
                     "the parameters take " + bytes + " bytes; the limit is " + REQUEST_BYTES_MAX);
@@ -124,15 +161,17 @@ public final class BulkJobs {
             throw new InvalidArgumentException(
                     "a bulk operation cannot change the system table " + state.getTable());
         }
+        String kind = SelectingRequest.of(state).needsLevel12() ? LEVEL_12_KIND : KIND;
         return new BulkJob(
                 records.start(
                         state.getOwner().getName() + "\n" + token,
                         job -> {
                             BulkState known = job.state(BulkState.parser());
                             return known.getPut().equals(state.getPut())
+                                    && known.getUpdate().equals(state.getUpdate())
                                     && known.getDelete().equals(state.getDelete());
                         },
-                        _ -> new TransferRecords.New(KIND, bound(state, caller))));
+                        _ -> new TransferRecords.New(kind, bound(state, caller))));
     }
 
     private BulkState bound(BulkState.Builder state, Caller caller) {
@@ -142,28 +181,28 @@ public final class BulkJobs {
             throw new RequestFailedException(
                     ErrorCode.TABLE_IN_USE, "table " + table.name() + " is " + table.state());
         }
-        if (state.hasDelete()) {
-            var _ = new DeleteSelection(state.getDelete(), table);
-            requireRoomForDelete(state.getOwner().getName());
+        if (!state.hasPut()) {
+            var _ = new BulkSelection(SelectingRequest.of(state), table);
+            requireRoomForSelection(state.getOwner().getName());
         }
         return state.setTableId(table.id()).build();
     }
 
-    private void requireRoomForDelete(String owner) {
+    private void requireRoomForSelection(String owner) {
         if (owner.isEmpty()) {
             return;
         }
         long running =
-                context.jobs().list(KIND, "").stream()
+                records.newestFirst().stream()
                         .filter(job -> job.status() == Job.Status.RUNNING)
                         .map(job -> job.state(BulkState.parser()))
-                        .filter(job -> job.hasDelete() && job.getOwner().getName().equals(owner))
+                        .filter(job -> !job.hasPut() && job.getOwner().getName().equals(owner))
                         .count();
-        if (running >= DELETES_PER_OWNER_MAX) {
+        if (running >= SELECTIONS_PER_OWNER_MAX) {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
-                    DELETES_PER_OWNER_MAX
-                            + " bulk deletes of this caller are in progress, which is the limit");
+                    SELECTIONS_PER_OWNER_MAX
+                            + " bulk deletes and updates of this caller are in progress, which is the limit");
         }
     }
 
@@ -193,7 +232,7 @@ public final class BulkJobs {
         }
         return context.jobs()
                 .update(
-                        KIND,
+                        seen.job().kind(),
                         seen.job().id(),
                         job -> job.state(BulkState.parser()).toBuilder().setCancelled(true).build())
                 .map(BulkJob::new)
@@ -207,7 +246,7 @@ public final class BulkJobs {
 
     /// The table of a bulk operation; empty for a job of another kind.
     public static Optional<String> tableOf(Job job) {
-        return job.kind().equals(KIND)
+        return KINDS.contains(job.kind())
                 ? Optional.of(job.state(BulkState.parser()).getTable())
                 : Optional.empty();
     }

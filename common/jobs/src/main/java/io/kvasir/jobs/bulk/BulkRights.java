@@ -30,7 +30,8 @@ public interface BulkRights {
                 }
             };
 
-    /// Requires what the job needs on its table. For a delete, that covers every selected item.
+    /// Requires what the job needs on its table. For an update or delete, that covers every
+    /// selected item.
     void requireTable(BulkState job, Table table);
 
     void requirePut(Table table, Item item, WriteOptions options);

@@ -8,6 +8,7 @@ import io.kvasir.model.Plural;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.error.RequestFailedException;
+import io.kvasir.model.table.Index;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.proto.internal.v1.BulkOwner;
@@ -21,14 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// One attempt at a bulk put or delete: it writes batches of items until the job ends or the
-/// attempt fails.
+/// One attempt at a bulk operation: it writes batches of items until the job ends or the attempt
+/// fails.
 ///
 /// A router can die in the middle of a batch, and its successor cannot know which writes were
 /// applied. Simply repeating them would overwrite what clients have written since, and would
 /// miscount: a conditional write that succeeded the first time can fail the second. So each batch
 /// is recorded before it is written, and each write carries an idempotency token that is the same
-/// in every attempt.
+/// in every attempt. An update names its batch instead, and its partition marks the item until the
+/// job has ended. For that, the job is listed in the table's rules before its first batch.
 ///
 /// The job's checkpoint is in one of these states:
 ///
@@ -36,7 +38,7 @@ import java.util.function.Supplier;
 ///   together with the counts of the previous one.
 /// - *Batch pending*: some of its writes may have been applied. The attempt sends all of them.
 /// - *Ended* (it has an outcome): the input is exhausted, the job was cancelled or it has failed
-///   for good. A bulk put still writes its manifest.
+///   for good. A bulk put still writes its manifest, and an update leaves the table's rules.
 ///
 /// A batch has at most 16 items at first. The limit can double, up to 1,024, after a batch that
 /// took less than a second, and it halves after a slower one.
@@ -46,7 +48,7 @@ import java.util.function.Supplier;
 /// - No write is sent before its batch is in a checkpoint.
 /// - A checkpoint never counts some of a batch's writes without the others.
 /// - No write is applied or counted twice, as long as the next attempt comes within the ten minutes
-///   for which nodes keep tokens.
+///   for which nodes keep tokens. For an update, that holds without any time limit.
 /// - A cancelled job completes its pending batch first, so that its counts are exact. If a job has
 ///   to end with a batch pending, its outcome says how many more items may have been changed.
 ///
@@ -107,7 +109,10 @@ final class BulkRun {
                                 + Plural.of(settled.getPending(), "more item")
                                 + " than counted may have been changed";
             }
-            checkpoint(settled.toBuilder().setOutcome(outcome).clearDeletePosition());
+            checkpoint(settled.toBuilder().setOutcome(outcome).clearSelectionPosition());
+        }
+        if (marksItems()) {
+            context.updates().close(new TableName(settled.getTable()), lease);
         }
         if (settled.hasPutPosition()) {
             writeManifest();
@@ -123,12 +128,15 @@ final class BulkRun {
         try (BatchSource source =
                 state.hasPut()
                         ? new PutBatches(state, requests, objects(), rights)
-                        : new DeleteBatches(state, requests)) {
+                        : new SelectedBatches(state, requests)) {
             while (state.getPending() > 0 || !(state.getCancelled() || source.isExhausted())) {
                 pauseForReads();
                 long start = context.nanos().getAsLong();
                 Table table = table();
                 rights.get().requireTable(settled, table);
+                if (marksItems()) {
+                    keepOpen(state, table);
+                }
                 if (state.getPending() == 0) {
                     source.plan(table, limit);
                     checkpoint(state);
@@ -139,6 +147,23 @@ final class BulkRun {
             }
         }
         return state.getCancelled() ? CANCELLED : "";
+    }
+
+    private boolean marksItems() {
+        return settled.hasUpdate() && !settled.getUpdate().getDryRun();
+    }
+
+    /// A job that the rules have lost, as a disaster recovery can cause, has lost its marks too. It
+    /// must not be listed again.
+    private void keepOpen(BulkState.Builder state, Table table) {
+        if (!state.getOpened()) {
+            context.updates().open(table, lease);
+            checkpoint(state.setOpened(true));
+        } else if (!context.updates().isOpen(table, lease)) {
+            throw new BulkFailure(
+                    "InternalServerError",
+                    "table " + table.name() + " has lost the record of the updated items");
+        }
     }
 
     /// A batch with few writes says little about their speed, so it does not raise the limit.
@@ -204,11 +229,12 @@ final class BulkRun {
         };
     }
 
-    /// Only the control plane can say that the table is gone: this router's map may be older than
-    /// the job.
+    /// Only the control plane can say that the table or its index is gone: this router's map may be
+    /// older than the job.
     private Table table() {
         TableName name = new TableName(settled.getTable());
-        Optional<Table> table = context.tables().cached(name).filter(this::isTarget);
+        Optional<Table> table =
+                context.tables().cached(name).filter(this::isTarget).filter(this::hasIndex);
         try {
             if (table.isEmpty()) {
                 table =
@@ -223,6 +249,16 @@ final class BulkRun {
         return table.orElseThrow(() ->
                 new BulkFailure(
                         "DynamoDBResourceNotFoundException", "table " + name + " was deleted"));
+    }
+
+    private boolean hasIndex(Table table) {
+        return SelectingRequest.of(settled)
+                .index()
+                .map(name ->
+                        table.index(name)
+                                .filter(index -> index.state() == Index.State.ACTIVE)
+                                .isPresent())
+                .orElse(true);
     }
 
     private boolean isTarget(Table table) {

@@ -56,7 +56,9 @@ final class PacedRequests {
         this.job = job;
         this.turns = turns;
         long limit =
-                job.hasPut() ? job.getPut().getMaxWriteUnits() : job.getDelete().getMaxWriteUnits();
+                job.hasPut()
+                        ? job.getPut().getMaxWriteUnits()
+                        : SelectingRequest.of(job).maxUnits();
         this.unitsPerSecond = limit == 0 || job.getCancelled() ? Long.MAX_VALUE : limit;
         this.nextWaveNanos = context.nanos().getAsLong();
         this.nextReadNanos = nextWaveNanos;
@@ -79,9 +81,13 @@ final class PacedRequests {
         return Math.clamp(unitsPerSecond / WAVES_PER_SECOND, 1, writes);
     }
 
+    String jobId() {
+        return TransferRecords.publicId(lease.job());
+    }
+
     /// Returns the idempotency token of a write, which is the same in every attempt.
     String token(String write) {
-        return TransferRecords.publicId(lease.job()) + write;
+        return jobId() + write;
     }
 
     Page read(DataRequest<Page> request) throws InterruptedException {
@@ -97,7 +103,7 @@ final class PacedRequests {
         };
     }
 
-    /// @param wave writes of different items, each with a token
+    /// @param wave writes of different items, each safe to repeat
     List<Outcome<WriteReply>> write(List<? extends DataRequest<WriteReply>> wave)
             throws InterruptedException {
         context.sleeper()
@@ -152,12 +158,12 @@ final class PacedRequests {
     private <R> Optional<RequestFailure> round(
             List<? extends DataRequest<R>> requests, Map<Integer, Outcome<R>> outcomes) {
         Caller caller = lease.caller().boundTo(job.getTableId());
+        DataPlane data = job.hasUpdate() ? context.updated() : context.data();
         Map<Integer, CompletableFuture<R>> sent = new LinkedHashMap<>();
         BatchScope.run(() ->
                 IntStream.range(0, requests.size())
                         .filter(i -> !outcomes.containsKey(i))
-                        .forEach(
-                                i -> sent.put(i, context.data().execute(requests.get(i), caller))));
+                        .forEach(i -> sent.put(i, data.execute(requests.get(i), caller))));
         DataPlane.await(
                 CompletableFuture.allOf(sent.values().toArray(CompletableFuture<?>[]::new))
                         .handle((_, _) -> true));

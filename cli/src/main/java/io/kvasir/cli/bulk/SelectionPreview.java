@@ -20,13 +20,19 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The summary that a bulk delete shows before it asks: its conditions with their typed values, and
-/// the items that they select from a sample.
+/// The summary that a bulk update or delete shows before it asks: its expressions with their typed
+/// values, and the items that they select from a sample.
 ///
 /// @param keys the key condition; empty for the whole table
+/// @param update empty for a delete
 /// @param sample the first items that meet the key condition
 /// @param isKey whether an attribute is part of the table's key
-record DeletePreview(Expression keys, Expression filter, Sample sample, Predicate<String> isKey) {
+record SelectionPreview(
+        Expression keys,
+        Expression filter,
+        Expression update,
+        Sample sample,
+        Predicate<String> isKey) {
     private static final Pattern PLACEHOLDER = Pattern.compile("[#:]\\w+");
     private static final int SHOWN_ITEMS_MAX = 5;
     private static final int SHOWN_CHARS_MAX = 100;
@@ -39,6 +45,9 @@ record DeletePreview(Expression keys, Expression filter, Sample sample, Predicat
         if (!filter.isEmpty()) {
             err.println("filter: " + withValues(filter));
         }
+        if (!update.isEmpty()) {
+            err.println("update: " + withValues(update));
+        }
         Sample.Content read = sample.content();
         if (read.failure().isPresent()) {
             err.println("the items cannot be shown: " + read.failure().get());
@@ -47,7 +56,7 @@ record DeletePreview(Expression keys, Expression filter, Sample sample, Predicat
         List<Item> selected = read.items().stream().filter(matches()).toList();
         String all = Plural.of(read.items().size(), "item");
         err.println(
-                "would delete "
+                (update.isEmpty() ? "would delete " : "would update ")
                         + selected.size()
                         + (read.isWhole()
                                 ? " of " + all

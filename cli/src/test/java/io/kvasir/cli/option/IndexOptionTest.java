@@ -1,4 +1,4 @@
-package io.kvasir.cli.item;
+package io.kvasir.cli.option;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,14 +9,14 @@ import io.kvasir.model.key.KeyType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class QueryCommandTest {
+class IndexOptionTest {
     private static final KeyAttribute ARTIST = new KeyAttribute("Artist", KeyType.S);
     private static final KeyAttribute YEAR = new KeyAttribute("Year", KeyType.N);
 
     @Test
     void suggestsQuotesForTooManyValues() {
         assertThatThrownBy(() ->
-                        QueryCommand.requireValueCount(List.of(ARTIST), List.of("Nina", "Simone")))
+                        IndexOption.requireValueCount(List.of(ARTIST), List.of("Nina", "Simone")))
                 .isInstanceOf(InvalidArgumentException.class)
                 .hasMessageContainingAll("(Artist)", "in quotes: 'Nina Simone'");
     }
@@ -25,9 +25,9 @@ class QueryCommandTest {
     void requiresOneValuePerPartitionKeyAttribute() {
         List<KeyAttribute> key = List.of(ARTIST, YEAR);
 
-        assertThatThrownBy(() -> QueryCommand.requireValueCount(key, List.of("Nina")))
+        assertThatThrownBy(() -> IndexOption.requireValueCount(key, List.of("Nina")))
                 .hasMessage("expected 2 values for the partition key (Artist, Year), but got 1");
-        assertThatCode(() -> QueryCommand.requireValueCount(key, List.of("Nina", "1965")))
+        assertThatCode(() -> IndexOption.requireValueCount(key, List.of("Nina", "1965")))
                 .doesNotThrowAnyException();
     }
 }
