@@ -29,6 +29,7 @@ import io.kvasir.routing.Guard;
 import io.kvasir.routing.request.BatchWrite;
 import io.kvasir.routing.request.BatchWriteReply;
 import io.kvasir.streams.group.GroupName;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// The authorization of one request, which it reports to its [AuditTrail]. A denial is thrown as a
 /// `RequestFailedException` with PERMISSION_DENIED. No decision reads an item.
@@ -329,13 +329,20 @@ public final class RequestGuard implements Guard {
         Table table = lookup.get();
         // The data plane authorizes the other statements, which each become one write.
         if (statement instanceof Statement.Select select) {
-            Permission exact = ItemPermissions.select(permission, table, select);
-            grant(enclosed(exact), Optional.of(table));
-            synchronized (this) {
-                grantedSelects = Stream.concat(grantedSelects.stream(), Stream.of(exact)).toList();
+            Permission exact = permission;
+            if (!grantsAtOnce(permission)) {
+                exact = ItemPermissions.select(permission, table, select);
+                grant(enclosed(exact), Optional.of(table));
             }
+            addSelect(exact);
         }
         return table;
+    }
+
+    private synchronized void addSelect(Permission granted) {
+        List<Permission> all = new ArrayList<>(grantedSelects);
+        all.add(granted);
+        grantedSelects = all;
     }
 
     /// Whether the request succeeds even if some of its item requests fail.
@@ -354,9 +361,7 @@ public final class RequestGuard implements Guard {
             Permission permission,
             Caller caller,
             BiFunction<Permission, Table, List<Permission>> exact) {
-        // The audit log needs the request's keys.
-        if (!control.audit.records(permission.auditKind()) && isStanding(permission)) {
-            trail.granted(permission, account);
+        if (grantsAtOnce(permission)) {
             return PASSED;
         }
         return serving(permission, caller)
@@ -399,6 +404,15 @@ public final class RequestGuard implements Guard {
                 && (select.partitionKeys().isEmpty()
                         || (!read.partitionKeys().isEmpty()
                                 && select.partitionKeys().containsAll(read.partitionKeys())));
+    }
+
+    /// Grants a standing permission, unless the audit log needs the request's keys.
+    private boolean grantsAtOnce(Permission permission) {
+        boolean grants = !control.audit.records(permission.auditKind()) && isStanding(permission);
+        if (grants) {
+            trail.granted(permission, account);
+        }
+        return grants;
     }
 
     /// Whether an action on the items of an active table is allowed whatever the request contains,

@@ -167,7 +167,9 @@ public final class ApiOperations {
     /// Authorizes and executes a request, here or in the region that it is signed for.
     CompletableFuture<byte[]> handle(
             ApiOperation operation, Structure request, Bytes body, Call call) {
-        unknown.record(operation.name(), request.unknownMembers());
+        if (!request.unknownMembers().isEmpty()) {
+            unknown.record(operation.name(), request.unknownMembers());
+        }
         return namespaces.apply(call).serve(request, () -> execute(operation, request, body, call));
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class CacheAge {
     public static final String HEADER = "x-kvasir-staleness-ms";
 
-    private volatile ReplyInfo info = ReplyInfo.NONE;
+    private volatile @Nullable ReplyInfo info;
 
     /// Records a result of the routing core. Only those of cacheable reads count.
     public synchronized void record(@Nullable Object result) {
@@ -25,13 +25,15 @@ public final class CacheAge {
                     case null, default -> null;
                 };
         if (added != null) {
-            info = info.and(added);
+            info = info == null ? added : info.and(added);
         }
     }
 
     /// Empty if no result came from the cache.
     public OptionalLong millis() {
         ReplyInfo all = info;
-        return all.cached() ? OptionalLong.of(all.stalenessMillis()) : OptionalLong.empty();
+        return all != null && all.cached()
+                ? OptionalLong.of(all.stalenessMillis())
+                : OptionalLong.empty();
     }
 }
