@@ -35,15 +35,17 @@ public final class Fingerprint {
         long values = 0;
         if (write.hasPut()) {
             values = item(write.getPut().getItem());
-            rest.getPutBuilder().clearItem();
+            rest.setPut(write.getPut().toBuilder().clearItem());
         }
         if (write.getUpdate().getExpression().getValuesCount() > 0) {
             values += of(write.getUpdate().getExpression());
-            rest.getUpdateBuilder().getExpressionBuilder().clearValues();
+            rest.setUpdate(
+                    write.getUpdate().toBuilder()
+                            .setExpression(withoutValues(write.getUpdate().getExpression())));
         }
         if (write.getCondition().getValuesCount() > 0) {
             values = HASH.hashLongLongToLong(values, of(write.getCondition()));
-            rest.getConditionBuilder().clearValues();
+            rest.setCondition(withoutValues(write.getCondition()));
         }
         WriteOperation without = rest.build();
         byte[] bytes = new byte[without.getSerializedSize()];
@@ -55,6 +57,16 @@ public final class Fingerprint {
             throw new UncheckedIOException("a message does not fit its own size", e);
         }
         return HASH.hashLongLongToLong(HASH.hashBytesToLong(bytes), values);
+    }
+
+    /// `toBuilder` would copy the values first.
+    private static Expression withoutValues(Expression expression) {
+        Expression.Builder rest =
+                Expression.newBuilder()
+                        .setText(expression.getText())
+                        .setUnknownFields(expression.getUnknownFields());
+        return (expression.getNamesCount() == 0 ? rest : rest.putAllNames(expression.getNamesMap()))
+                .build();
     }
 
     private static long of(Expression expression) {

@@ -10,7 +10,6 @@ import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.AttributeValue.ListValue;
 import io.kvasir.model.item.AttributeValue.MapValue;
 import io.kvasir.model.item.Item;
-import io.kvasir.model.item.ItemSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,8 +33,8 @@ public final class PathSelection {
     private Map<String, PathSelection> entries = Map.of();
     private Map<Integer, PathSelection> elements = Map.of();
 
-    /// A bit for the UTF-8 length of each name in `entries`, modulo 64.
-    private long nameLengths;
+    /// A bit for the hash code of each name in `entries`, modulo 64.
+    private long nameBits;
 
     /// One more than the highest index in `elements`.
     private long indexEnd;
@@ -76,13 +75,22 @@ public final class PathSelection {
             return elements.computeIfAbsent(index, absent -> new PathSelection());
         }
         entries = entries.isEmpty() ? new HashMap<>(4) : entries;
-        nameLengths |= 1L << ItemSize.utf8Length(step.toString());
+        nameBits |= 1L << step.toString().hashCode();
         return entries.computeIfAbsent(step.toString(), absent -> new PathSelection());
     }
 
-    /// Returns the current entry's name, unless its length shows that it is not selected.
+    /// Returns the current entry's name, unless its hash code shows that it is not selected.
     private @Nullable String candidate(ItemReader in) throws InvalidProtocolBufferException {
-        return (nameLengths & 1L << in.nameLength()) == 0 ? null : in.name();
+        int hash = 0;
+        for (int i = 0; i < in.nameLength(); i++) {
+            byte next = in.array()[in.nameOffset() + i];
+            if (next < 0) {
+                // The bytes give the hash code of the string only in ASCII.
+                return in.name();
+            }
+            hash = 31 * hash + next;
+        }
+        return (nameBits & 1L << hash) == 0 ? null : in.name();
     }
 
     private @Nullable PathSelection element(int index) {
