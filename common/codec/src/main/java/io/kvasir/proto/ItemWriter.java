@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 /// Each `open` method returns an offset, which must be passed to [#close] after the content.
 public final class ItemWriter {
     private static final int SPARE_BYTES = 128;
+    private static final int PLAIN_SCALE_MAX = 12;
 
     /// Longer strings are encoded by the JDK, which is faster but allocates.
     private static final int COPIED_CHARS_MAX = 2048;
@@ -29,8 +30,19 @@ public final class ItemWriter {
     private byte[] bytes;
     private int size;
 
+    /// Creates an encoder for input whose size is not checked yet. Numbers with many zeros keep an
+    /// exponent, because their plain digits could take ten times the memory of the input.
+    public static ItemWriter compact() {
+        return new ItemWriter(
+                0,
+                number ->
+                        Math.abs(number.value().scale()) > PLAIN_SCALE_MAX
+                                ? number.toExponentialString()
+                                : number.toString());
+    }
+
     /// Creates an encoder that writes numbers in plain digits.
-    public ItemWriter() {
+    ItemWriter() {
         this(0, Decimal::toString);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -276,6 +277,27 @@ class AwsSdkTest {
                 expiry.tableName("music")
                         .timeToLiveSpecification(
                                 by -> by.attributeName(attribute).enabled(enabled)));
+    }
+
+    @Test
+    void queryReturnsAPageOfLargeItems() {
+        List<Map<String, AttributeValue>> items =
+                IntStream.range(1960, 1963)
+                        .<Map<String, AttributeValue>>mapToObj(year -> {
+                            var item = new HashMap<>(key("Dylan", year));
+                            item.put("lyrics", text("la\n".repeat(50_000)));
+                            return item;
+                        })
+                        .toList();
+        items.forEach(item -> client.putItem(put -> put.tableName("music").item(item)));
+
+        var page =
+                client.query(query ->
+                        query.tableName("music")
+                                .keyConditionExpression("artist = :a")
+                                .expressionAttributeValues(Map.of(":a", text("Dylan"))));
+
+        assertThat(page.items()).isEqualTo(items);
     }
 
     @Test

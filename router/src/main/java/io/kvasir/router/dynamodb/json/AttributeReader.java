@@ -42,14 +42,14 @@ final class AttributeReader {
     /// Reads one value. The parser must be at its first token.
     AttributeInput readOne(boolean asField) throws IOException {
         fault = null;
-        ItemWriter out = new ItemWriter();
+        ItemWriter out = ItemWriter.compact();
         readValue(out, 0, asField);
         return new AttributeInput(AttributeFinder.decode(out.toBytes()), fault);
     }
 
     /// Reads a map of values. The parser must be at the opening brace.
     AttributeMap readMap() throws IOException {
-        ItemWriter out = new ItemWriter();
+        ItemWriter out = ItemWriter.compact();
         boolean hasEmptyName = false;
         @Nullable String faultAt = null;
         fault = null;

@@ -7,6 +7,7 @@ import io.kvasir.model.Bytes;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.model.item.Item;
+import io.kvasir.proto.ItemCodec;
 import io.kvasir.router.dynamodb.error.DynamoDbErrorType;
 import io.kvasir.router.dynamodb.error.DynamoDbException;
 import io.kvasir.router.dynamodb.shape.Shape;
@@ -134,6 +135,18 @@ class RequestReaderTest {
         String escaped = "\\ud83d\\ude00\\\\ud83d\\u00e4";
         assertThat(read("{\"Text\":\"" + escaped + "ä€😀\uFFFD\"}").text("Text"))
                 .isEqualTo("😀\\ud83dää€😀\uFFFD");
+    }
+
+    @Test
+    void encodesAnUnusualItemInCanonicalForm() {
+        AttributeMap map =
+                read("{\"Item\":{\"a\":{\"S\":\"x\"},\"n\":{\"N\":\"1e125\"},\"a\":{\"N\":\"01.50\"}}}")
+                        .attributes("Item");
+        Item expected =
+                Item.of("a", AttributeValue.of(decimal("1.5")))
+                        .with("n", AttributeValue.of(decimal("1e125")));
+        assertThat(map).isNotNull();
+        assertThat(map.encoded().bytes()).isEqualTo(ItemCodec.toBytes(expected));
     }
 
     @Test
