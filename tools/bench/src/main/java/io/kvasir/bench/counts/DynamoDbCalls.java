@@ -44,42 +44,13 @@ record DynamoDbCalls(DynamoDbHttpStore http) implements Calls {
                     case QUERY -> new Request("Query", query(table, "k", random));
                     case SCAN ->
                             new Request("Scan", of("TableName", table).put("Limit", PAGE_ITEMS));
-                    case BATCH_GET ->
-                            batch(
-                                    "BatchGetItem",
-                                    table,
-                                    of(
-                                            "Keys",
-                                            Json.array(
-                                                    keys(random, PAGE_ITEMS),
-                                                    DynamoDbCalls::json)));
-                    case BATCH_WRITE ->
-                            batch(
-                                    "BatchWriteItem",
-                                    table,
-                                    Json.array(
-                                            keys(random, PAGE_ITEMS),
-                                            key ->
-                                                    of(
-                                                            "PutRequest",
-                                                            of("Item", itemOf.apply(key)))));
+                    case BATCH_GET -> batchGet(table, random);
+                    case BATCH_WRITE -> batchWrite(table, itemOf, random);
                     case TRANSACT_GET ->
                             new Request(
                                     "TransactGetItems",
                                     actions(random, key -> of("Get", keyed(table, key))));
-                    case TRANSACT_WRITE ->
-                            new Request(
-                                    "TransactWriteItems",
-                                    actions(
-                                                    random,
-                                                    key ->
-                                                            of(
-                                                                    "Put",
-                                                                    put(table, itemOf.apply(key))
-                                                                            .body()))
-                                            .put(
-                                                    "ClientRequestToken",
-                                                    UUID.randomUUID().toString()));
+                    case TRANSACT_WRITE -> transaction(table, itemOf, random);
                     case PARTIQL_SELECT -> statement(SELECT.formatted(table), key(random));
                     case PARTIQL_UPDATE -> statement(UPDATE.formatted(table), key(random));
                     case PUT_INDEXED -> put(tables.indexed(), itemOf.apply(key(random)));
@@ -120,8 +91,25 @@ record DynamoDbCalls(DynamoDbHttpStore http) implements Calls {
                 .put("ExpressionAttributeValues", json(Item.of(":k", Tables.collection(random))));
     }
 
-    private static Request batch(String operation, String table, Json items) {
-        return new Request(operation, of("RequestItems", of(table, items)));
+    private static Request batchGet(String table, RandomGenerator random) {
+        Json keys = Json.array(keys(random, PAGE_ITEMS), DynamoDbCalls::json);
+        return new Request("BatchGetItem", of("RequestItems", of(table, of("Keys", keys))));
+    }
+
+    private static Request batchWrite(
+            String table, Function<Item, Json> itemOf, RandomGenerator random) {
+        Json puts =
+                Json.array(
+                        keys(random, PAGE_ITEMS),
+                        key -> of("PutRequest", of("Item", itemOf.apply(key))));
+        return new Request("BatchWriteItem", of("RequestItems", of(table, puts)));
+    }
+
+    private static Request transaction(
+            String table, Function<Item, Json> itemOf, RandomGenerator random) {
+        JsonObject puts = actions(random, key -> of("Put", put(table, itemOf.apply(key)).body()));
+        return new Request(
+                "TransactWriteItems", puts.put("ClientRequestToken", UUID.randomUUID().toString()));
     }
 
     private static JsonObject actions(RandomGenerator random, Function<Item, Json> action) {
