@@ -65,6 +65,9 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
     private static final int WAITING_MAX = 8;
 
+    /// A follower of an unchanged group polls only in one of so many rounds.
+    private static final int FOLLOWER_ROUNDS_PER_POLL = 5;
+
     /// @param period the pause between polls
     /// @param changeMax the wait for a change of members
     /// @param transferMax the wait for a transfer of the leadership
@@ -87,6 +90,12 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
 
     /// Used only on the loop's thread.
     private Optional<Change> lastChange = Optional.empty();
+
+    /// What the last poll found: the peers that responded, and the members. Used only there too.
+    private List<Peer> polledPeers = List.of();
+
+    private List<Member> polledMembers = List.of();
+    private int roundsSincePoll;
 
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(
@@ -125,10 +134,12 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
         boolean leads = log.leadership().ready();
         boolean mayRepair = leads && unfinished().isEmpty();
         try {
-            Roster roster = poll();
-            Optional<List<Member>> wanted = roster.repair().filter(_ -> mayRepair);
-            if (wanted.isPresent()) {
-                change(roster, wanted.get());
+            if (++roundsSincePoll >= FOLLOWER_ROUNDS_PER_POLL || !followsUnchangedGroup()) {
+                Roster roster = poll();
+                Optional<List<Member>> wanted = roster.repair().filter(_ -> mayRepair);
+                if (wanted.isPresent()) {
+                    change(roster, wanted.get());
+                }
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -139,6 +150,14 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
         boolean isStarting = directory.all().size() == 1 && !leads;
         long pause = isStarting ? STARTUP_PERIOD_MILLIS : timing.period().toMillis();
         var _ = thread.schedule(this::round, pause, TimeUnit.MILLISECONDS);
+    }
+
+    /// Such a member needs only the addresses of the others, and learns those from their polls too.
+    private boolean followsUnchangedGroup() {
+        String self = directory.self().id();
+        return log.leadership().leader().filter(id -> !id.node().value().equals(self)).isPresent()
+                && directory.all().equals(polledPeers)
+                && log.status().members().equals(polledMembers);
     }
 
     private Roster poll() {
@@ -153,6 +172,9 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
                         .map(IdentifyResponse::getId)
                         .toList();
         ReplicaStatus status = log.status();
+        polledPeers = List.copyOf(running.keySet());
+        polledMembers = status.members();
+        roundsSincePoll = 0;
         List<ReplicaId> silent =
                 status.followers().entrySet().stream()
                         .filter(each -> each.getValue().silentNanos() > SILENCE_NANOS_MAX)

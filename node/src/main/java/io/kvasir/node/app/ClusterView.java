@@ -9,6 +9,7 @@ import io.kvasir.node.service.GrpcSnapshotSource;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ScheduledExecutorService;
 
 /// A node's knowledge of its cluster, restored from disk and updated by heartbeats, and the factory
 /// of its clients for other nodes.
@@ -52,8 +53,17 @@ final class ClusterView {
                                         runtime.config().id(),
                                         hasControlPlane() ? PeerClocks.PEERS_MAX : 0),
                         client::readClock);
+        ScheduledExecutorService thread = runtime.threads().loop("peer-clocks-");
         runtime.threads()
-                .every(runtime.threads().loop("peer-clocks-"), PeerClocks.PAUSE, clocks::poll);
+                .every(
+                        thread,
+                        PeerClocks.PAUSE,
+                        () -> {
+                            clocks.poll();
+                            if (clocks.isDone()) {
+                                thread.shutdown();
+                            }
+                        });
         return clocks;
     }
 

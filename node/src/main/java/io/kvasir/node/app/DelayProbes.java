@@ -27,6 +27,9 @@ final class DelayProbes {
     static final Duration SYNC_PAUSE = Duration.ofMillis(500);
     static final Duration PING_PAUSE = Duration.ofMillis(250);
 
+    /// The pause between pings while there are no clients, and nothing looks slow.
+    static final Duration IDLE_PING_PAUSE = Duration.ofSeconds(2);
+
     /// The pause between additional pings, which measure a suspected loss within seconds.
     static final Duration FAST_PING_PAUSE = Duration.ofMillis(50);
 
@@ -44,6 +47,9 @@ final class DelayProbes {
     /// TCP retransmits after at least 200 ms.
     private static final long RETRANSMITTED_NANOS = Duration.ofMillis(180).toNanos();
 
+    /// Well below the delay that can make a node an outlier.
+    private static final long UNREMARKABLE_NANOS = Duration.ofMillis(10).toNanos();
+
     private static final long LOSS_WINDOW_NANOS = Duration.ofSeconds(20).toNanos();
     private static final long SUSPICION_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -55,6 +61,7 @@ final class DelayProbes {
     private long tickedNanos;
     private @Nullable Long syncingSinceNanos;
     private int pings;
+    private long pingedNanos;
     private @Nullable Long lostNanos;
 
     /// A connection to each peer.
@@ -144,6 +151,7 @@ final class DelayProbes {
         NodeId node;
         Peer peer;
         synchronized (this) {
+            pingedNanos = begun;
             peers.keySet().retainAll(watched);
             if (watched.isEmpty()) {
                 return;
@@ -163,6 +171,21 @@ final class DelayProbes {
         var one = first.ping(node).thenApply(status -> roundTrip(status, begun));
         var other = second.ping(node).thenApply(status -> roundTrip(status, begun));
         var _ = one.thenAcceptBoth(other, (a, b) -> pinged(peer, Math.min(a, b), Math.max(a, b)));
+    }
+
+    /// Whether a node without clients should ping now. It rests only while every peer is known to
+    /// be prompt, because the control plane would count one slow ping again in each report.
+    synchronized boolean isIdlePingDue(List<NodeId> watched) {
+        if (nanos.getAsLong() - pingedNanos >= IDLE_PING_PAUSE.toNanos() || suspectsLoss()) {
+            return true;
+        }
+        for (NodeId node : watched) {
+            Peer peer = peers.get(node);
+            if (peer == null || !peer.connected || peer.excess.last > UNREMARKABLE_NANOS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// @return negative if the peer is down

@@ -9,6 +9,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,9 @@ final class DiskMonitor implements LocalDisk {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
     private static final Duration SAMPLES = Duration.ofMillis(100);
     private static final Duration ACTIONS = Duration.ofSeconds(1);
+
+    /// With so much space above the reserve and no clients, one sample per second is enough.
+    private static final long AMPLE_BYTES = 8L << 30;
 
     private final DiskSpace disk;
     private final Ballast ballast;
@@ -42,9 +47,21 @@ final class DiskMonitor implements LocalDisk {
                 .register(registry);
     }
 
-    void start(NodeRuntime runtime, Reclaimer reclaimer) {
+    void start(NodeRuntime runtime, Reclaimer reclaimer, BooleanSupplier hasClients) {
         NodeThreads threads = runtime.threads();
-        threads.every(threads.loop("disk-"), SAMPLES, () -> sample(reclaimer));
+        ScheduledExecutorService sampling = threads.loop("disk-");
+        var frequent =
+                new OnDemandLoop(sampling, SAMPLES, threads.guarded(() -> sample(reclaimer)));
+        threads.every(
+                sampling,
+                ACTIONS,
+                () -> {
+                    boolean mayFill = hasClients.getAsBoolean() || spareBytes() < AMPLE_BYTES;
+                    frequent.runIf(mayFill);
+                    if (!mayFill) {
+                        sample(reclaimer);
+                    }
+                });
         threads.every(
                 threads.loop("reclaim-"),
                 ACTIONS,

@@ -1,11 +1,14 @@
 package io.kvasir.node.app;
 
+import io.kvasir.model.cluster.NodeId;
+import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.service.GrpcLeaderReadIndex;
 import io.kvasir.proto.internal.v1.HeartbeatRequest;
 import io.kvasir.proto.internal.v1.NodeDelays;
 import io.kvasir.runtime.http.DiskSpace;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 
@@ -70,13 +73,16 @@ final class NodeDiagnostics {
         Path syncFile = runtime.directory().syncProbe();
         threads.every(threads.loop("pause-probe-"), DelayProbes.TICK, probes::tick);
         GrpcLeaderReadIndex second = cluster.newPeerClient();
+        BackgroundPacer pacer = host.replicas().pacer();
         Runnable ping =
-                () ->
-                        probes.ping(
-                                cluster.assignments()
-                                        .peers(runtime.config().id(), DelayProbes.PEERS_MAX),
-                                host.peers()::ping,
-                                second::ping);
+                () -> {
+                    List<NodeId> watched =
+                            cluster.assignments()
+                                    .peers(runtime.config().id(), DelayProbes.PEERS_MAX);
+                    if (pacer.hasClients() || probes.isIdlePingDue(watched)) {
+                        probes.ping(watched, host.peers()::ping, second::ping);
+                    }
+                };
         ScheduledExecutorService pinging = threads.loop("ping-");
         var fast = new OnDemandLoop(pinging, DelayProbes.FAST_PING_PAUSE, threads.guarded(ping));
         threads.every(
@@ -84,7 +90,7 @@ final class NodeDiagnostics {
                 DelayProbes.PING_PAUSE,
                 () -> {
                     ping.run();
-                    host.replicas().pacer().onRoundTrip(probes.nearestNanos());
+                    pacer.onRoundTrip(probes.nearestNanos());
                     fast.runIf(probes.suspectsLoss());
                 });
         threads.every(

@@ -54,7 +54,7 @@ final class NodeDisk {
         rocks.paceCompactions(() -> replicas.pacer().share(Priority.COMPACTION));
         space.bind(runtime.registry());
         monitor.bind(runtime.registry());
-        monitor.start(runtime, new Reclaimer(rocks));
+        monitor.start(runtime, new Reclaimer(rocks), replicas.pacer()::hasClients);
         Reclaimer strays = new Reclaimer(rocks);
         Compactor compactor =
                 (partition, range) -> monitor.mayFlush() && strays.compact(partition, range);

@@ -57,9 +57,14 @@ public final class PeerClocks {
         this.read = read;
     }
 
+    /// Whether the control plane has reported the time, after which no round is needed again.
+    public boolean isDone() {
+        return clock.hasControlPlaneTime();
+    }
+
     /// Starts a round, unless one is in flight or the control plane has reported. Does not block.
     public void poll() {
-        if (clock.hasControlPlaneTime()) {
+        if (isDone()) {
             return;
         }
         List<NodeId> polled = peers.get();

@@ -60,6 +60,24 @@ class DelayProbesTest {
     }
 
     @Test
+    void anIdleNodePingsRarelyUnlessAPeerIsNewSlowOrLossy() {
+        List<NodeId> watched = List.of(new NodeId("b"));
+        assertThat(probes.isIdlePingDue(watched)).isTrue();
+        peersAfter(5, 1, Status.OK);
+        assertThat(probes.isIdlePingDue(watched)).isFalse();
+
+        nowMs += DelayProbes.IDLE_PING_PAUSE.toMillis();
+        assertThat(probes.isIdlePingDue(watched)).isTrue();
+        pair(100, 0, Status.OK);
+        assertThat(probes.isIdlePingDue(watched)).isTrue();
+        peersAfter(8, 1, Status.OK);
+        assertThat(probes.isIdlePingDue(watched)).isFalse();
+
+        pair(1, 200, Status.OK);
+        assertThat(probes.isIdlePingDue(watched)).isTrue();
+    }
+
+    @Test
     void aLongStartIsNeitherUptimeNorAPause() {
         nowMs += 60_000;
         assertThat(probes.report().getUptimeMs()).isZero();

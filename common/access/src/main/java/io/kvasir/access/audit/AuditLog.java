@@ -22,9 +22,11 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +57,9 @@ public final class AuditLog implements AutoCloseable {
     private final ScheduledExecutorService writer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("audit-log").daemon().factory());
+    private final AtomicBoolean isFlushDue = new AtomicBoolean();
     private boolean isFailing;
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The task handles its own failures.
     AuditLog(AuditLevel level, Sink sink, Clock clock, MeterRegistry metrics) {
         this.level = level;
         this.sink = sink;
@@ -70,8 +72,6 @@ public final class AuditLog implements AutoCloseable {
                             .register(metrics);
             shares.put(kind, new Share(new Semaphore(QUEUED_CHARS_PER_KIND_MAX), lost));
         }
-        writer.scheduleWithFixedDelay(
-                this::flush, FLUSH_MILLIS, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// @param file empty for standard error
@@ -131,12 +131,25 @@ public final class AuditLog implements AutoCloseable {
         String text = event.toLine(clock.instant());
         if (!writer.isShutdown() && share.freeChars().tryAcquire(text.length())) {
             queue.add(new Line(share, text));
+            flushSoon();
         } else {
             share.lost().increment();
         }
     }
 
+    /// The delay collects a batch. Without events, the thread sleeps.
+    private void flushSoon() {
+        try {
+            if (isFlushDue.compareAndSet(false, true)) {
+                var _ = writer.schedule(this::flush, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException closed) {
+            // Closing has flushed for the last time.
+        }
+    }
+
     private void flush() {
+        isFlushDue.set(false);
         List<Line> batch = new ArrayList<>();
         while (queue.drainTo(batch, BATCH_LINES_MAX) > 0) {
             try {

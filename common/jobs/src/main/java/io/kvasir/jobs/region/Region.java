@@ -45,10 +45,11 @@ public record Region(
         Optional<Table> before = tables.cached(table);
         boolean isChanging =
                 before.map(LocalReplica::of).filter(LocalReplica::isChanging).isPresent();
-        long ticks = isChanging ? 1 : period.dividedBy(Coordinator.BUSY_PERIOD);
+        long endNanos = System.nanoTime() + (isChanging ? 0 : period.toNanos());
         do {
             Thread.sleep(Coordinator.BUSY_PERIOD);
-        } while (--ticks > 0 && tables.cached(table).equals(before));
+            tables.awaitChange(table, before, Duration.ofNanos(endNanos - System.nanoTime()));
+        } while (endNanos - System.nanoTime() > 0 && tables.cached(table).equals(before));
     }
 
     Peer peer(PeerRoute route) {

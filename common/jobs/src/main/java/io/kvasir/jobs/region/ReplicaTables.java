@@ -5,6 +5,7 @@ import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.Replication;
 import io.kvasir.proto.v1.CreateTableRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
+import java.time.Duration;
 import java.util.Optional;
 
 /// The local control plane's tables. Calls block for a bounded time and throw
@@ -15,6 +16,10 @@ public interface ReplicaTables {
 
     /// Reads a table from the router's map, which may be outdated.
     Optional<Table> cached(TableName name);
+
+    /// Blocks until [#cached] may return something else than `known`, or the time is over.
+    default void awaitChange(TableName name, Optional<Table> known, Duration timeMax)
+            throws InterruptedException {}
 
     /// Creates a table that stays CREATING until [#open].
     Table create(CreateTableRequest definition, Replication replication);

@@ -19,11 +19,13 @@ public record NodeId(String value) implements Comparable<NodeId> {
     }
 
     private static boolean isName(String text) {
-        return !text.isEmpty()
-                && text.length() <= CHARS_MAX
-                && text.chars()
-                        .allMatch(
-                                c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= CHARS_MAX;
     }
 
     @Override

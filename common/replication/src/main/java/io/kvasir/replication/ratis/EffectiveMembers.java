@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /// The members that a replica reports. A Raft configuration takes effect when it enters the log,
@@ -20,6 +21,28 @@ final class EffectiveMembers {
 
     private Collection<RaftPeer> settled = List.of();
     private Collection<RaftPeer> joined = List.of();
+
+    /// The result for a committed configuration, which rarely changes.
+    private @Nullable Stable stable;
+
+    private record Stable(RaftConfiguration configuration, Members members) {}
+
+    /// Like the other method, for a replica's current configuration.
+    @SuppressWarnings("ReferenceEquality") // a configuration is immutable, and slow to compare
+    synchronized Members of(
+            RaftConfiguration configuration, boolean committed, @Nullable RaftPeer self) {
+        if (committed && stable != null && stable.configuration() == configuration) {
+            return stable.members();
+        }
+        Members members =
+                of(
+                        configuration.getCurrentPeers(),
+                        configuration.getPreviousPeers(),
+                        committed,
+                        self);
+        stable = committed ? new Stable(configuration, members) : null;
+        return members;
+    }
 
     /// The members for the last configuration in the log.
     ///

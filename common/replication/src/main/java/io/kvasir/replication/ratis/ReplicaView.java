@@ -84,8 +84,7 @@ final class ReplicaView {
         long committed = Math.max(0, replica.getRaftLog().getLastCommittedIndex());
         EffectiveMembers.Members known =
                 members.of(
-                        configuration.getCurrentPeers(),
-                        configuration.getPreviousPeers(),
+                        configuration,
                         configuration.getLogEntryIndex() <= committed,
                         Configurations.self(replica));
         return new ReplicaStatus(

@@ -121,7 +121,7 @@ public final class StreamLogAppender extends VirtualThreadAppender {
     }
 
     public RaftGroupId group() {
-        return getServer().getGroup().getGroupId();
+        return getServer().getMemberId().getGroupId();
     }
 
     @Override
