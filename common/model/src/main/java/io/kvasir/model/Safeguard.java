@@ -12,8 +12,8 @@ public enum Safeguard {
     READ_FENCE,
     /// A leader serves strong reads under its lease only until that ends.
     LEASE_EXPIRY,
-    /// The vote that comes with a strong read counts only if it has the leader's term.
-    READ_VOTE_TERM,
+    /// The vote that comes with a strong read is enough only if it completes a quorum.
+    READ_VOTE_QUORUM,
     /// A log entry takes effect only in the term in which it was evaluated.
     TERM_CHECK,
     /// A log entry takes effect only after the entry that it was evaluated against.

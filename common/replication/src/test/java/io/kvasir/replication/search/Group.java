@@ -174,12 +174,14 @@ final class Group {
         return beginRead(leader, null).get();
     }
 
-    /// Begins a read on the machine of any replica, which adds its vote: also one that is being
+    /// Begins a read on the machine of another replica, which adds its vote: also one that is being
     /// added, was removed, or runs on a reverted disk.
     ///
     /// @return delivers the read to the leader
     Supplier<CompletableFuture<ReadIndexResult>> forward(Replica leader, RandomGenerator random) {
-        return beginRead(leader, servers.get(random.nextInt(servers.size())).replica(id));
+        List<Replica> others = replicas().stream().filter(each -> each != leader).toList();
+        return beginRead(
+                leader, others.isEmpty() ? null : others.get(random.nextInt(others.size())));
     }
 
     private Supplier<CompletableFuture<ReadIndexResult>> beginRead(Replica leader, Replica voter) {

@@ -1,5 +1,6 @@
 package io.kvasir.replication.ratis.read;
 
+import io.kvasir.model.Safeguard;
 import io.kvasir.model.partition.ReplicaId;
 import io.kvasir.replication.ratis.convert.RatisNames;
 import io.kvasir.replication.ratis.leader.Quorum;
@@ -40,7 +41,8 @@ public final class DecidingVoters {
         for (RaftPeer member : configuration.getCurrentPeers()) {
             RaftPeerId id = member.getId();
             if (!id.equals(self)
-                    && Quorum.reached(configuration, self, each -> each.equals(id) ? 1 : 0) > 0) {
+                    && (Quorum.reached(configuration, self, each -> each.equals(id) ? 1 : 0) > 0
+                            || Safeguard.READ_VOTE_QUORUM.isOff())) {
                 deciding.put(id.toString(), RatisNames.replica(id));
             }
         }

@@ -1,6 +1,5 @@
 package io.kvasir.replication.ratis.read;
 
-import io.kvasir.model.Safeguard;
 import io.kvasir.model.batch.BatchPacer;
 import io.kvasir.replication.GroupId;
 import io.kvasir.replication.ReadIndexResult;
@@ -146,9 +145,7 @@ public final class ReadIndex {
     }
 
     private boolean confirms(@Nullable ReadVote vote, long term) {
-        return vote != null
-                && (vote.term() == term || Safeguard.READ_VOTE_TERM.isOff())
-                && leader.formsQuorumWith(vote);
+        return vote != null && vote.term() == term && leader.formsQuorumWith(vote);
     }
 
     /// Begins a round for the gathered calls, or makes sure that a timer will.
