@@ -11,11 +11,13 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.kvasir.model.batch.BatchScope;
+import io.kvasir.model.cluster.NodeId;
 import io.kvasir.model.item.AttributeValue;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.ItemKeys;
+import io.kvasir.proto.internal.v1.ForwardedVote;
 import io.kvasir.proto.internal.v1.ReadResponse;
 import io.kvasir.proto.internal.v1.StoredItem;
 import io.kvasir.routing.events.RoutingEvents;
@@ -58,6 +60,10 @@ class FollowerReadsTest {
     private final FakeCluster cluster = new FakeCluster(3);
     private final AtomicLong nanos = new AtomicLong(-5);
     private volatile String localAddress = "";
+
+    /// The term with which the local replica votes; 0 if it does not.
+    private volatile long localTerm;
+
     private RoutingCore core;
 
     private final class StoppedNetwork implements Network {
@@ -72,6 +78,11 @@ class FollowerReadsTest {
         @Override
         public boolean isLocal(String address) {
             return address.equals(localAddress);
+        }
+
+        @Override
+        public ForwardedVote vote(PartitionId partition, NodeId leader) {
+            return localTerm == 0 ? null : ForwardedVote.newBuilder().setTerm(localTerm).build();
         }
 
         @Override
@@ -175,6 +186,22 @@ class FollowerReadsTest {
         write("a");
         write("b");
         List.of(get("a"), get("b")).forEach(this::assertOnLeader);
+    }
+
+    @Test
+    void aBatchOfStrongReadsHasAVoteFromAfterItsLastRead() {
+        List<CompletableFuture<?>> reads = new ArrayList<>();
+        BatchScope.run(() -> {
+            for (String key : List.of("a", "b", "a")) {
+                localTerm = reads.size() + 1L;
+                var read = new GetItem(FakeCluster.TABLE.name(), key(key, 1), ReadOptions.STRONG);
+                reads.add(core.data().get(read, within(30_000)));
+            }
+        });
+        reads.forEach(DataPlane::await);
+        assertThat(cluster.node(1).reads())
+                .map(read -> read.getVote().getTerm())
+                .containsExactly(3L);
     }
 
     @Test
