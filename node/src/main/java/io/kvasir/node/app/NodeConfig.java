@@ -115,6 +115,7 @@ public record NodeConfig(
     /// @param stalenessMax the default staleness bound of eventually consistent reads
     /// @param electionMin,electionMax the range of the randomized election timeout
     /// @param scrubPeriod the time between a partition's scrubs; zero for none
+    /// @param erasePeriod the time for which deleted data may stay in the store and the Raft logs
     /// @param leaderLeases whether this node's leaders serve strong reads under leases
     public record Timing(
             Duration heartbeat,
@@ -123,7 +124,8 @@ public record NodeConfig(
             Duration electionMax,
             Duration scrubPeriod,
             Duration slowRequest,
-            boolean leaderLeases) {
+            boolean leaderLeases,
+            Duration erasePeriod) {
         public static final Timing DEFAULT =
                 new Timing(
                         Duration.ofSeconds(1),
@@ -132,7 +134,8 @@ public record NodeConfig(
                         Duration.ofSeconds(2),
                         Duration.ofDays(7),
                         SlowRequests.THRESHOLD_DEFAULT,
-                        false);
+                        false,
+                        Duration.ofDays(7));
     }
 
     public NodeConfig {
@@ -176,7 +179,12 @@ public record NodeConfig(
                                 settings, Timing.DEFAULT.scrubPeriod()),
                         ClusterSetting.SLOW_REQUEST.duration(
                                 settings, SlowRequests.THRESHOLD_DEFAULT),
-                        ClusterSetting.LEADER_LEASES.flag(settings, false)),
+                        ClusterSetting.LEADER_LEASES.flag(settings, false),
+                        settings.duration(
+                                "erase-period",
+                                Timing.DEFAULT.erasePeriod(),
+                                Duration.ofSeconds(1),
+                                Duration.ofDays(365))),
                 ClusterSetting.COPY_RATE.bytes(settings, COPY_BYTES_PER_SECOND_DEFAULT),
                 settings.bytes("change-logs-max", 0),
                 TlsConfig.forMember(settings),

@@ -11,16 +11,20 @@ import io.kvasir.node.store.Compactor;
 import io.kvasir.node.store.NodeStore;
 import io.kvasir.node.store.cache.CachedNodeStore;
 import io.kvasir.node.store.cache.ItemCache;
+import io.kvasir.node.store.rocksdb.Eraser;
 import io.kvasir.node.store.rocksdb.Reclaimer;
 import io.kvasir.node.store.rocksdb.RocksMetrics;
 import io.kvasir.node.store.rocksdb.RocksNodeStore;
 import io.kvasir.replication.ratis.storage.SegmentSalvage;
 import io.kvasir.runtime.http.DiskSpace;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// A node's RocksDB, with the monitoring, budgeting and reclaiming of its disk space.
 final class NodeDisk {
     private static final Duration STRAY_SWEEPS = Duration.ofSeconds(10);
+    private static final Duration ERASURE_CHECKS_MAX = Duration.ofMinutes(10);
 
     /// The changes that indexes still need may use a tenth of the disk.
     private static final int INDEX_BACKLOG_PART = 10;
@@ -66,6 +70,27 @@ final class NodeDisk {
         // Registered after the loop, so that it closes first and cancels its compaction. Stopping
         // the loop would otherwise wait for that compaction.
         runtime.own(strays);
+        startErasing();
+    }
+
+    /// The first round begins at a random time, so that the nodes do not all compact at once.
+    private void startErasing() {
+        Duration period = runtime.config().timing().erasePeriod();
+        Reclaimer reclaimer = new Reclaimer(rocks);
+        Eraser eraser =
+                new Eraser(
+                        runtime.directory().store().resolve("erasure"),
+                        period,
+                        Instant.now()
+                                .plusMillis(
+                                        ThreadLocalRandom.current().nextLong(period.toMillis())),
+                        rocks::partitions,
+                        partition -> monitor.mayFlush() && reclaimer.erase(partition));
+        Duration pause =
+                Duration.ofMillis(Math.min(period.toMillis() / 8, ERASURE_CHECKS_MAX.toMillis()));
+        runtime.threads()
+                .every(runtime.threads().loop("erase-"), pause, () -> eraser.run(Instant.now()));
+        runtime.own(reclaimer);
     }
 
     Salvager newSalvager(Replicas replicas) {

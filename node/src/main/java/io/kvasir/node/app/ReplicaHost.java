@@ -159,6 +159,7 @@ final class ReplicaHost {
                 RatisConfig.of(runtime.self(), config.bind(), port, logs)
                         .withTls(raftTls(runtime.tls()))
                         .withDisk(disk.monitor())
+                        .withEntryAgeMax(Optional.of(config.timing().erasePeriod()))
                         .withLeases(() -> leases)
                         .withEntryBytesMax(RatisConfig.LARGE_ENTRY_BYTES_MAX)
                         .withElectionTimeouts(

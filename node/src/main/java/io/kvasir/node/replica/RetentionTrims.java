@@ -14,6 +14,7 @@ import io.kvasir.node.store.Space;
 import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.runtime.time.DueQueue;
+import java.time.Duration;
 import java.util.Optional;
 
 /// A sweeper that has leaders log, in steps, the trim points of streams and change logs. A table is
@@ -21,6 +22,10 @@ import java.util.Optional;
 final class RetentionTrims {
     /// The limit of skipped changes of other partitions, left behind by a split.
     private static final int PASSED_MAX = 1000;
+
+    /// How much longer than its retention a partition's last change stays. It may be the only
+    /// remaining image of a deleted item.
+    private static final long LAST_KEPT_MS = Duration.ofDays(7).toMillis();
 
     private static final SweepTrigger TRIGGER = SweepTrigger.onPut(Space.CHANGE);
 
@@ -50,11 +55,17 @@ final class RetentionTrims {
             return DueQueue.NEVER;
         }
         long horizon = streams.horizon(nowMs);
-        long bound =
+        long keepingLast =
                 horizon <= streams.trimmed()
                         ? 0
                         : trimPoint(
                                 changes(leader, table), seen.range(), streams.trimmed(), horizon);
+        long lastBound =
+                pastAll(
+                        changes(leader, table),
+                        streams.trimmed(),
+                        streams.horizon(nowMs - LAST_KEPT_MS));
+        long bound = Math.max(keepingLast, lastBound);
         if (bound != 0 || streams.closings().anyMatch(closed -> closed < horizon)) {
             var _ =
                     leader.proposer()
@@ -62,10 +73,16 @@ final class RetentionTrims {
                                     TableStreams.trim(state, table, horizon, bound, view));
             return DueQueue.NOW;
         }
+        long nextExpiry =
+                Math.min(
+                        streams.closings().map(streams::expiryMs).min().orElse(DueQueue.NEVER),
+                        firstChange(leader, table, Math.max(horizon, streams.trimmed()))
+                                .map(streams::expiryMs)
+                                .orElse(DueQueue.NEVER));
         return Math.min(
-                streams.closings().map(streams::expiryMs).min().orElse(DueQueue.NEVER),
-                firstChange(leader, table, Math.max(horizon, streams.trimmed()))
-                        .map(streams::expiryMs)
+                nextExpiry,
+                firstChange(leader, table, streams.trimmed())
+                        .map(last -> streams.expiryMs(last) + LAST_KEPT_MS)
                         .orElse(DueQueue.NEVER));
     }
 
@@ -97,6 +114,16 @@ final class RetentionTrims {
 
     private static ChangeLogReader changes(Replica leader, KeyspaceId table) {
         return new ChangeLogReader(leader.store(), table, leader.state().hybridTime());
+    }
+
+    /// The version above all changes from `from` to just below `horizon`; 0 if there are none.
+    static long pastAll(ChangeLogReader log, long from, long horizon) {
+        return horizon <= from
+                ? 0
+                : log.upTo(horizon - 1)
+                        .lastVersion(ChangeRecord.position(from))
+                        .map(version -> version + 1)
+                        .orElse(0L);
     }
 
     /// The version below which changes are removed; 0: there is nothing to remove.

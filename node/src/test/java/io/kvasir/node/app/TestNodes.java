@@ -86,6 +86,9 @@ final class TestNodes implements AutoCloseable {
     /// The setting `change-logs-max` by node, for its next start.
     final Map<String, Long> changeLogLimits = new HashMap<>();
 
+    /// The setting `erase-period` of the nodes that start next.
+    Duration erasePeriod = NodeConfig.Timing.DEFAULT.erasePeriod();
+
     /// The disks that replace the real one, by node, for its next start.
     final Map<String, DiskSpace> disks = new HashMap<>();
 
@@ -135,7 +138,8 @@ final class TestNodes implements AutoCloseable {
                                 electionMin.multipliedBy(2),
                                 Duration.ZERO,
                                 NodeConfig.Timing.DEFAULT.slowRequest(),
-                                false),
+                                false,
+                                erasePeriod),
                         NodeConfig.COPY_BYTES_PER_SECOND_DEFAULT,
                         changeLogLimits.getOrDefault(name, 0L),
                         TlsConfig.OFF,

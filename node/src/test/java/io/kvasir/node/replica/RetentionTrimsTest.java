@@ -58,6 +58,16 @@ class RetentionTrimsTest {
     }
 
     @Test
+    void removesTheLastChangeTooOnceItIsBelowTheLaterHorizon() {
+        changes(OWN, 50);
+        ChangeLogReader log = new ChangeLogReader(new Store(), TABLE, version);
+
+        assertThat(RetentionTrims.pastAll(log, 21, 50)).isZero();
+        assertThat(RetentionTrims.pastAll(log, 21, 51)).isEqualTo(51);
+        assertThat(RetentionTrims.pastAll(log, 51, HORIZON)).isZero();
+    }
+
+    @Test
     void keepsTheLastExpiredChangeAndLiesJustAboveTheNewestRemovedOne() {
         changes(OWN, 10, 20, 50, HORIZON, 150);
         assertThat(trimPoint(0)).isEqualTo(21);

@@ -76,7 +76,8 @@ public final class LogWriter implements Closeable {
     private final BlockingQueue<List<Turn>> requested = new TurnQueue<>();
     private final Consumer<List<Turn>> requester = this::request;
     private final List<Turn> taken = new ArrayList<>();
-    private final Turn last = new Turn(new Nothing());
+    private final Turn last = new Turn(new Chore(() -> {}));
+    private final Turn erasing;
     private final Set<String> fresh = ConcurrentHashMap.newKeySet();
     private final ExecutorService housekeeping =
             Executors.newSingleThreadExecutor(
@@ -96,6 +97,7 @@ public final class LogWriter implements Closeable {
         this.listener = listener;
         this.batch = new LogBatch(appendBytesMax + JOURNALED_BYTES_MAX);
         this.journal = new SyncJournal(journal, JOURNAL_BYTES_MAX, housekeeping, listener::failed);
+        this.erasing = new Turn(new Chore(this.journal::erase));
         this.thread =
                 Thread.ofPlatform()
                         .daemon()
@@ -150,6 +152,11 @@ public final class LogWriter implements Closeable {
 
     public boolean isOwnThread() {
         return thread.equals(Thread.currentThread());
+    }
+
+    /// Has the journal's files drop their copies of earlier appends, in the background.
+    public void eraseJournal() {
+        erasing.requestNow();
     }
 
     /// Runs slow background work, such as deleting files, one task at a time.
@@ -294,9 +301,11 @@ public final class LogWriter implements Closeable {
         journal.close();
     }
 
-    private static final class Nothing implements Log {
+    /// A turn on the writer thread that appends nothing.
+    private record Chore(Runnable work) implements Log {
         @Override
         public boolean write(LogBatch batch) {
+            work.run();
             return false;
         }
 

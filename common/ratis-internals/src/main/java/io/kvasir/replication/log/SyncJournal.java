@@ -70,17 +70,35 @@ public final class SyncJournal implements Closeable {
     boolean append(LogBatch batch) throws IOException {
         Volume volume = volumes.get(current);
         if (volume.length() + batch.length() > volumeBytesMax) {
-            int next = (current + 1) % volumes.size();
-            if (HEADER_BYTES + batch.length() > volumeBytesMax || !volumes.get(next).isEmpty()) {
+            if (HEADER_BYTES + batch.length() > volumeBytesMax || !switchVolume()) {
                 return false;
             }
-            Volume full = volume;
-            settling.execute(() -> settle(full));
-            current = next;
-            volume = volumes.get(next);
+            volume = volumes.get(current);
         }
         volume.append(batch);
         return true;
+    }
+
+    /// @return false if the other file is not empty yet
+    private boolean switchVolume() {
+        int next = (current + 1) % volumes.size();
+        if (!volumes.get(next).isEmpty()) {
+            return false;
+        }
+        Volume full = volumes.get(current);
+        settling.execute(() -> settle(full));
+        current = next;
+        return true;
+    }
+
+    /// Removes the earlier appends from the files, in the background. Emptying a file only
+    /// invalidates its bytes, which may be items that have since been deleted. If the other file is
+    /// still being emptied, the current one's appends stay until the next call.
+    void erase() {
+        if (!volumes.get(current).isEmpty()) {
+            var _ = switchVolume();
+        }
+        settling.execute(() -> volumes.forEach(Volume::cutStaleEnd));
     }
 
     private void settle(Volume volume) {
@@ -183,6 +201,15 @@ public final class SyncJournal implements Closeable {
                     log.force();
                 }
                 begin(turn + NAMES.size());
+            }
+        }
+
+        /// Needs no sync: a replay ignores these bytes either way.
+        synchronized void cutStaleEnd() {
+            try {
+                channel.truncate(length);
+            } catch (IOException e) {
+                LOG.warn("cannot truncate {}", path, e);
             }
         }
 

@@ -216,6 +216,27 @@ final class LogWriterTest {
     }
 
     @Test
+    void erasesTheJournalsCopiesAndLosesNothing() throws IOException {
+        TextLog log = new TextLog("one");
+        for (String secret : List.of("first secret", "second secret", "third secret")) {
+            log.add(bytes(secret));
+            assertKept();
+            assertThat(journal()).contains(secret);
+
+            writer.eraseJournal();
+
+            await().until(() -> journal().length() == 2 * SyncJournal.HEADER_BYTES);
+            assertKept();
+        }
+        assertThat(doubted).hasValue(0);
+    }
+
+    private String journal() throws IOException {
+        return Files.readString(directory.resolve("journal", "0"), StandardCharsets.ISO_8859_1)
+                + Files.readString(directory.resolve("journal", "1"), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
     void skipsTornBatch() throws IOException {
         TextLog one = new TextLog("one");
         TextLog other = new TextLog("other");

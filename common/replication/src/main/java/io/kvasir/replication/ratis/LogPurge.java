@@ -35,6 +35,9 @@ final class LogPurge {
     /// The last index beyond the retention, as of the last flush.
     private volatile long expired;
 
+    /// The last index that is too old to retain.
+    private volatile long aged;
+
     /// The log's first index, as of the last flush or purge.
     private volatile long first;
 
@@ -62,7 +65,19 @@ final class LogPurge {
     /// Call when the durable position may have advanced.
     void allow(RaftServer.Division replica) {
         first = replica.getRaftLog().getStartIndex();
-        expired = flush.purgeableIndex(memory.retainedEntriesMax());
+        // A later entry must be durable too, so that the log keeps a committed one.
+        expired =
+                Math.max(
+                        flush.purgeableIndex(memory.retainedEntriesMax()),
+                        Math.min(aged, flush.durableIndex() - 1));
+    }
+
+    /// Ends the retention of the entries up to an index.
+    void expire(RaftServer.Division replica, long index) {
+        if (index > aged) {
+            aged = index;
+            allow(replica);
+        }
     }
 
     private synchronized long purgeableIndex(RaftLog log) {

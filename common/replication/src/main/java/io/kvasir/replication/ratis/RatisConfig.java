@@ -24,6 +24,8 @@ import java.util.function.BooleanSupplier;
 /// @param segmentBytes the size of a log file, which is the unit of purging
 /// @param flush the limits that trigger a state machine flush
 /// @param kept the log retention for lagging followers
+/// @param entryAgeMax the time after which no file holds an entry, whatever the retention; empty
+///   for no limit
 /// @param installsMax the limit on concurrent snapshot pulls, over all groups
 /// @param installPause the initial backoff after a failed snapshot pull; it doubles up to 32 times
 ///   this value
@@ -43,6 +45,7 @@ public record RatisConfig(
         int segmentBytes,
         Flush flush,
         Retention kept,
+        Optional<Duration> entryAgeMax,
         int installsMax,
         Duration installPause,
         Duration stallTimeout,
@@ -126,6 +129,7 @@ public record RatisConfig(
                 4 << 20,
                 Flush.DEFAULT,
                 Retention.DEFAULT,
+                Optional.empty(),
                 2,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(90),

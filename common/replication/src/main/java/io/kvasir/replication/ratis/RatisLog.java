@@ -37,6 +37,7 @@ import io.kvasir.replication.ratis.storage.RecentEntries;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +82,7 @@ final class RatisLog implements ReplicatedLog {
     private final CommitIndex commitIndex;
     private final FlushSchedule flush;
     private final LogPurge purge;
+    private final Optional<LogExpiry> expiry;
     private final RecentEntries recent;
     private final ApplyBacklog backlog;
     private final Watchdog watchdog;
@@ -130,18 +132,14 @@ final class RatisLog implements ReplicatedLog {
         this.queries = new ReadIndexQueries(raftGroup, self, followers, context.terms(), lease);
         this.flush = newFlushSchedule(state);
         this.purge = new LogPurge(group, flush, followers, context, () -> closing || stopped);
+        this.expiry = LogExpiry.of(group, context, purge);
         this.view = new ReplicaView(self, leadership, followers, flush);
         this.recent = new RecentEntries(context.entries()::groupBytes);
         this.backlog = new ApplyBacklog(this::appliedIndex, context.entries()::windowBytes);
         this.watchdog = new Watchdog(timeoutNanos);
         this.fitness = new Fitness(group, context, followers);
         this.commands = new GroupCommands(raftGroup, context);
-        this.applied =
-                new AppliedMembers(
-                        new ConfigurationFile(context.files().log(group)),
-                        ownership,
-                        initialMembers,
-                        context.files().read(group).map(Entry::base).orElse(0L));
+        this.applied = newAppliedMembers(initialMembers);
         this.adapter =
                 new StateMachineAdapter(
                         group,
@@ -159,12 +157,20 @@ final class RatisLog implements ReplicatedLog {
                         context.metrics());
     }
 
+    private AppliedMembers newAppliedMembers(List<Member> initialMembers) {
+        return new AppliedMembers(
+                new ConfigurationFile(context.files().log(group)),
+                ownership,
+                initialMembers,
+                context.files().read(group).map(Entry::base).orElse(0L));
+    }
+
     private FlushSchedule newFlushSchedule(StateMachine state) {
         RatisConfig config = context.config();
         return new FlushSchedule(
                 group,
                 state,
-                config.flush(),
+                LogExpiry.flushLimits(config),
                 FlushSchedule.firstShare(group, config.self().node()),
                 config.kept(),
                 config.disk(),
@@ -489,6 +495,20 @@ final class RatisLog implements ReplicatedLog {
             marked = committed;
         } catch (IOException e) {
             LOG.warn("{}: cannot write the commit marker", group, e);
+        }
+    }
+
+    /// Called periodically on the marker thread; may block on the disk.
+    void expire() {
+        RaftServer.Division running = running();
+        try {
+            if (running != null && !closing) {
+                expiry.ifPresent(each -> each.check(running));
+            }
+        } catch (RuntimeException e) {
+            if (!closing && !stopped) {
+                LOG.warn("{}: cannot expire its old entries", group, e);
+            }
         }
     }
 

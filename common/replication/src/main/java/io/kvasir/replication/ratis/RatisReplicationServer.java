@@ -33,6 +33,7 @@ import io.kvasir.replication.ratis.transport.LogConnections;
 import io.kvasir.replication.ratis.transport.PeerChannels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -266,6 +267,7 @@ public final class RatisReplicationServer implements ReplicationServer {
             throw new IOException("cannot listen on port " + config.listenPort(), e);
         }
         rounds.start();
+        config.entryAgeMax().ifPresent(this::startExpiry);
         long tick = tickMillis(config);
         var _ = clock.scheduleWithFixedDelay(this::tickOrEnd, tick, tick, TimeUnit.MILLISECONDS);
         var _ =
@@ -274,6 +276,20 @@ public final class RatisReplicationServer implements ReplicationServer {
                         MARK_MILLIS,
                         MARK_MILLIS,
                         TimeUnit.MILLISECONDS);
+    }
+
+    private void startExpiry(Duration ageMax) {
+        long pause = LogExpiry.checkPause(ageMax).toNanos();
+        var _ =
+                marking.scheduleWithFixedDelay(
+                        () -> running.values().forEach(RatisLog::expire),
+                        pause,
+                        pause,
+                        TimeUnit.NANOSECONDS);
+        long step = LogExpiry.step(ageMax).toNanos();
+        var _ =
+                marking.scheduleWithFixedDelay(
+                        writer::eraseJournal, step, step, TimeUnit.NANOSECONDS);
     }
 
     private static long tickMillis(RatisConfig config) {

@@ -9,6 +9,7 @@ import io.kvasir.proto.v1.ClusterGrpc;
 import io.kvasir.proto.v1.ConfigurationGrpc;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.LinkedRegionsGrpc;
+import io.kvasir.proto.v1.LoadGrpc;
 import io.kvasir.proto.v1.MachinesGrpc;
 import io.kvasir.proto.v1.MaintenanceGrpc;
 import io.kvasir.proto.v1.RegionsGrpc;
@@ -21,6 +22,7 @@ class AdminMethodsTest {
     private static final List<MethodDescriptor<?, ?>> UNARY =
             Stream.of(
                             TablesGrpc.getServiceDescriptor(),
+                            LoadGrpc.getServiceDescriptor(),
                             ClusterGrpc.getServiceDescriptor(),
                             MaintenanceGrpc.getServiceDescriptor(),
                             ConfigurationGrpc.getServiceDescriptor(),

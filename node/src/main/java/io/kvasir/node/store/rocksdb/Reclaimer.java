@@ -1,15 +1,21 @@
 package io.kvasir.node.store.rocksdb;
 
+import io.kvasir.model.Bytes;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.node.store.Compactor;
+import io.kvasir.node.store.CorruptionException;
 import io.kvasir.node.store.StoreClosedException;
 import io.kvasir.node.store.StoreException;
 import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +32,19 @@ public final class Reclaimer implements Compactor, AutoCloseable {
     private final RocksNodeStore stores;
     private final CompactRangeOptions options = new CompactRangeOptions().setAllowWriteStall(true);
 
+    /// Also rewrites the files of the last level that nothing is merged into.
+    private final CompactRangeOptions rewriting =
+            new CompactRangeOptions()
+                    .setAllowWriteStall(true)
+                    .setBottommostLevelCompaction(
+                            CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+
     public Reclaimer(RocksNodeStore stores) {
         this.stores = stores;
         // RocksJava allocates the cancellation flag when it is first set. It must exist before a
         // compaction starts, or `close` could not cancel that compaction.
         options.setCanceled(false);
+        rewriting.setCanceled(false);
     }
 
     public long unflushedBytes() {
@@ -54,7 +68,7 @@ public final class Reclaimer implements Compactor, AutoCloseable {
         try {
             stores.reclaiming = true;
             stores.limitCompactions();
-            return isCompacted(store, KeyRange.ALL);
+            return isCompacted(store, KeyRange.ALL, options);
         } finally {
             stores.reclaiming = false;
         }
@@ -72,8 +86,49 @@ public final class Reclaimer implements Compactor, AutoCloseable {
             LockSupport.parkNanos(SNAPSHOT_POLL_NANOS);
         }
         return stores.stores().stream()
-                .anyMatch(
-                        store -> store.partition().equals(partition) && isCompacted(store, range));
+                .anyMatch(store ->
+                        store.partition().equals(partition) && isCompacted(store, range, options));
+    }
+
+    /// Removes all records that are deleted or overwritten by now from a store's files. It rewrites
+    /// only files that overlap newer ones, or that may hold such records themselves.
+    ///
+    /// @return false if that must be tried again; true also for a store that is gone or corrupt
+    public synchronized boolean erase(PartitionId partition) {
+        Optional<RocksPartitionStore> store =
+                stores.stores().stream()
+                        .filter(each -> each.partition().equals(partition))
+                        .findAny();
+        if (!options.isOwningHandle() || store.isEmpty() || stores.isDamaged(partition)) {
+            return options.isOwningHandle();
+        }
+        try {
+            store.get().flushNow();
+            Set<String> before =
+                    store.get().files().map(SstFileMetaData::fileName).collect(Collectors.toSet());
+            return compact(partition, KeyRange.ALL)
+                    && store.get()
+                            .files()
+                            .filter(file -> mayHoldObsolete(file, before))
+                            .allMatch(file -> isCompacted(store.get(), keys(file), rewriting));
+        } catch (StoreException | StoreClosedException | CorruptionException e) {
+            LOG.debug("partition {} was not erased", partition, e);
+            return false;
+        }
+    }
+
+    /// RocksDB moves a file that overlaps nothing to the last level unchanged. It then still has
+    /// its tombstones, and the versions that a reader once needed. A rewrite there drops both, and
+    /// sets the sequence numbers to zero.
+    ///
+    /// @param before the files from before the compaction; later ones hold later writes
+    private static boolean mayHoldObsolete(SstFileMetaData file, Set<String> before) {
+        return before.contains(file.fileName()) && file.largestSeqno() != 0;
+    }
+
+    private static KeyRange keys(SstFileMetaData file) {
+        return new KeyRange(
+                Bytes.ofOwned(file.smallestKey()), Bytes.ofOwned(file.largestKey()).successor());
     }
 
     private boolean hasSnapshotBefore(long sequence) {
@@ -85,9 +140,10 @@ public final class Reclaimer implements Compactor, AutoCloseable {
         }
     }
 
-    private boolean isCompacted(RocksPartitionStore store, KeyRange range) {
+    private boolean isCompacted(
+            RocksPartitionStore store, KeyRange range, CompactRangeOptions how) {
         try {
-            return store.compact(range, options, LEVEL_0_FILES_MAX);
+            return store.compact(range, how, LEVEL_0_FILES_MAX);
         } catch (RocksDBException | StoreClosedException | IllegalArgumentException e) {
             // RocksJava throws IllegalArgumentException if the compaction does not fit on the disk.
             LOG.debug("partition {} was not compacted", store.partition(), e);
@@ -99,8 +155,10 @@ public final class Reclaimer implements Compactor, AutoCloseable {
     @Override
     public void close() {
         options.setCanceled(true);
+        rewriting.setCanceled(true);
         synchronized (this) {
             options.close();
+            rewriting.close();
         }
     }
 }

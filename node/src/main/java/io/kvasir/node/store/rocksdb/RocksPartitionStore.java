@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
@@ -446,6 +447,16 @@ final class RocksPartitionStore implements PartitionStore {
                     end == null ? null : end.array(),
                     options);
             return true;
+        } finally {
+            generation.release();
+        }
+    }
+
+    Stream<SstFileMetaData> files() {
+        Generation generation = acquire();
+        try {
+            return database.getColumnFamilyMetaData(generation.handle()).levels().stream()
+                    .flatMap(level -> level.files().stream());
         } finally {
             generation.release();
         }

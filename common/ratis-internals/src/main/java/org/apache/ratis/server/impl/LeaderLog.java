@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
@@ -40,6 +41,19 @@ public final class LeaderLog {
                         LogEntryProto.newBuilder()
                                 .setMetadataEntry(MetadataProto.getDefaultInstance()),
                         _ -> {});
+    }
+
+    /// Appends an entry that state machines skip, and that begins a new segment on every replica.
+    ///
+    /// @return its index; empty unless the replica is a ready leader
+    public static OptionalLong appendBoundary(RaftServer.Division replica) {
+        long[] index = {-1};
+        Response response =
+                append(
+                        replica,
+                        LogEntryProto.newBuilder().setMetadataEntry(SharedLog.BOUNDARY),
+                        _ -> index[0] = replica.getRaftLog().getNextIndex());
+        return response == Response.APPENDED ? OptionalLong.of(index[0]) : OptionalLong.empty();
     }
 
     private static Response append(

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -261,6 +262,19 @@ public final class LogScan {
             }
             length = in.readNBytes(bytes, 0, size);
         }
+    }
+
+    /// Returns the index before the newest segment that was last written before a time, or -1. The
+    /// log may be open.
+    public static long supersededBefore(Path logDirectory, Instant time) {
+        for (Segment segment : segments(logDirectory.resolve("current")).reversed()) {
+            // 0 if the file has just been renamed or deleted.
+            long writtenMs = segment.path().toFile().lastModified();
+            if (writtenMs != 0 && writtenMs < time.toEpochMilli()) {
+                return segment.first() - 1;
+            }
+        }
+        return -1;
     }
 
     static List<Segment> segments(Path directory) {

@@ -7,12 +7,14 @@ import io.kvasir.replication.log.LogWriter;
 import io.kvasir.replication.probe.Probe;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -46,6 +48,11 @@ public final class SharedLog implements RaftLog {
     public static final String CONFIGURING = "SharedLog.configure";
 
     public static final String COMMITTED = "SharedLog.commit";
+
+    /// The body of an entry that begins a new segment, so that all earlier entries can be purged.
+    /// Ratis takes it for a commit index that says nothing.
+    public static final MetadataProto BOUNDARY =
+            MetadataProto.newBuilder().setCommitIndex(RaftLog.INVALID_LOG_INDEX).build();
 
     /// A source of delays for a follower's acknowledgements.
     public interface Backpressure {
@@ -107,6 +114,9 @@ public final class SharedLog implements RaftLog {
     /// The caller must exclude concurrent appends.
     public void append(long term, LogEntryProto.Builder entry) {
         try (AutoCloseableLock _ = log.writeLock()) {
+            if (entry.hasMetadataEntry() && entry.getMetadataEntry().equals(BOUNDARY)) {
+                rollBefore(log.getNextIndex());
+            }
             var _ = log.appendEntry(entry.setTerm(term).setIndex(log.getNextIndex()).build());
         }
     }
@@ -114,7 +124,7 @@ public final class SharedLog implements RaftLog {
     @Override
     public List<CompletableFuture<Long>> append(List<LogEntryProto> entries) {
         Probe.APPEND_ADMITTED.reached();
-        List<CompletableFuture<Long>> appended = log.append(entries);
+        List<CompletableFuture<Long>> appended = appendInSegments(entries);
         if (!entries.isEmpty() && !closing) {
             configurations.appended(entries, log.getNextIndex());
         }
@@ -133,6 +143,32 @@ public final class SharedLog implements RaftLog {
         CompletableFuture<Long> delay =
                 entries.isEmpty() ? null : backpressure.delay(this).orElse(null);
         return delay == null ? durable : Stream.concat(durable.stream(), Stream.of(delay)).toList();
+    }
+
+    /// Appends as if each boundary had begun a request of its own.
+    private List<CompletableFuture<Long>> appendInSegments(List<LogEntryProto> entries) {
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            LogEntryProto entry = entries.get(i);
+            if (entry.hasMetadataEntry() && entry.getMetadataEntry().equals(BOUNDARY)) {
+                var appended = new ArrayList<>(appendInSegments(entries.subList(0, i)));
+                rollBefore(entry.getIndex());
+                appended.addAll(log.append(entries.subList(i, entries.size())));
+                return appended;
+            }
+        }
+        return log.append(entries);
+    }
+
+    /// Begins a new segment, as Ratis does for a full one. If the log has that index already, the
+    /// entry is a duplicate, or truncates the log, which closes the segment too.
+    private void rollBefore(long index) {
+        try (AutoCloseableLock _ = log.writeLock()) {
+            LogSegment open = log.getRaftLogCache().getOpenSegment();
+            if (open != null && open.hasEntries() && open.getEndIndex() == index - 1) {
+                log.getRaftLogCache().rollOpenSegment(true);
+                worker.rollLogSegment(open);
+            }
+        }
     }
 
     /// Appends a leader's configuration, which takes effect at once.
