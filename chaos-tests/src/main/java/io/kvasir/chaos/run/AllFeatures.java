@@ -51,7 +51,7 @@ final class AllFeatures implements AutoCloseable {
                     "triggers",
                     "consumer groups",
                     "queue-like tables",
-                    "frequent scrubs",
+                    "frequent scrubs and erasures",
                     "cache eviction");
 
     private static final int SECRET_BYTES = 32;
@@ -96,6 +96,7 @@ final class AllFeatures implements AutoCloseable {
         traces = new HttpEndpoint(host(), this::collectTraces);
         cluster.nodes().forEach(node -> node.change("tracing-endpoint", traces.url()));
         cluster.nodes().forEach(node -> node.change("scrub-period", "15s"));
+        cluster.nodes().forEach(node -> node.change("erase-period", "60s"));
         shrinkCaches(cluster.nodes().getFirst());
         for (ServerProcess controlPlane : cluster.controlPlanes()) {
             controlPlane.change("cluster-config", "true");

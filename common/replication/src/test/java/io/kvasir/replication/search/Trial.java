@@ -101,7 +101,8 @@ final class Trial {
     }
 
     /// Each server gets its own flush limit and retention, so that logs begin at different places.
-    /// No flush is due by time, because it would hide a lost wake-up.
+    /// No flush is due by time, because it would hide a lost wake-up, except in the quarter of the
+    /// trials whose entries expire.
     private UnaryOperator<RatisConfig> settings(long seed) {
         Duration timeout = Duration.ofMillis(timeoutMillis);
         boolean leases = random.nextInt(3) == 0;
@@ -115,6 +116,8 @@ final class Trial {
                     .withKept(
                             new RatisConfig.Retention(
                                     own.nextBoolean() ? 1 : 1L << own.nextInt(9), 1 << 20))
+                    .withEntryAgeMax(
+                            Optional.of(timeout.multipliedBy(4)).filter(_ -> seed % 4 == 0))
                     .withInstalls(2, Duration.ofMillis(20))
                     .withStallTimeout(timeout.multipliedBy(8))
                     .withAppendWait(timeout.multipliedBy(4))
