@@ -309,9 +309,7 @@ class ConsoleBrowserIT extends ConsoleDriver {
             enter("[name=table]", TenantLoad.TABLE);
             press("Show");
             eventually(() ->
-                    assertThat(text("#load"))
-                            .matches("(?s)anonymous\\s+acme#\\*\\s.*")
-                            .contains(HOSTILE));
+                    assertThat(text("#load")).containsSubsequence("anonymous", "acme#*", HOSTILE));
             requireReadable("load-keys");
             browser.evaluate("clearInterval(scans)");
             go("tables");

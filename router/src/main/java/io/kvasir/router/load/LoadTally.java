@@ -25,6 +25,7 @@ public final class LoadTally {
     static final int ENTRIES_MAX = 2048;
     private static final double KEPT_WEIGHT_MIN = 0.001;
     private static final double SHOWN_PREFIX_WEIGHT_MIN = 0.01;
+    private static final double SHOWN_SINGLE_WEIGHT_MIN = 0.1;
 
     /// The dimensions other than the key.
     record Group(String user, String address, String table, String index, String operation) {
@@ -115,6 +116,12 @@ public final class LoadTally {
         return tally -> tally.weightIn(total) >= weight;
     }
 
+    /// Under a light load, every key that was requested once would be heavy.
+    private boolean isShown(Tally prefix) {
+        return prefix.weightIn(total)
+                >= (prefix.requests() > 1 ? SHOWN_PREFIX_WEIGHT_MIN : SHOWN_SINGLE_WEIGHT_MIN);
+    }
+
     private static int heavyNodes(Map<Group, KeyTrie> tries, Predicate<Tally> isHeavy) {
         return tries.values().stream().mapToInt(trie -> trie.heavyNodes(isHeavy)).sum();
     }
@@ -145,7 +152,7 @@ public final class LoadTally {
             var _ =
                     trie.report(
                             trie,
-                            heavierThan(SHOWN_PREFIX_WEIGHT_MIN),
+                            this::isShown,
                             (path, tally) -> rows.add(new Row(group.row(path), tally)));
             if (rows.size() == before) {
                 rows.add(new Row(group.row(""), trie.all()));

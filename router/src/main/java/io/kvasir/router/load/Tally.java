@@ -60,6 +60,10 @@ final class Tally {
         return this;
     }
 
+    double requests() {
+        return requests;
+    }
+
     /// The largest share of the requests, the units or the errors, from 0 to 1. A scan is one
     /// request among thousands, but can use most of the units.
     double weightIn(Tally total) {

@@ -57,6 +57,16 @@ class LoadTallyTest {
     }
 
     @Test
+    void listsNoSingleRequestsUnderALightLoad() {
+        LoadTally tally = new LoadTally(true);
+        for (int i = 0; i < 30; i++) {
+            tally.add(user(""), "acme#" + i, GET);
+        }
+
+        assertThat(prefixes(tally)).containsExactly("acme#*");
+    }
+
+    @Test
     void findsNoPrefixInRandomKeys() {
         assertThat(prefixes(keys(_ -> "%016x".formatted(random.nextLong())))).containsExactly("*");
     }
