@@ -323,8 +323,10 @@ public final class FairWindows {
         /// that would hold back its own requests at their normal latency.
         synchronized double windowBeside(Load own, Load other) {
             boolean isLight = other.demand > Math.max(WINDOW_MIN, 2 * own.demand);
-            double normalBusyNanos =
-                    baselines.values().stream().mapToDouble(Baseline::normalBusyNanos).sum();
+            double normalBusyNanos = 0;
+            for (Baseline baseline : baselines.values()) {
+                normalBusyNanos += baseline.normalBusyNanos();
+            }
             double floor = Math.max(WINDOW_MIN, Math.ceil(2 * normalBusyNanos / INTERVAL_NANOS));
             double factor = Double.POSITIVE_INFINITY;
             for (Baseline baseline : baselines.values()) {
