@@ -47,7 +47,7 @@ final class AllFeatures implements AutoCloseable {
                     "encrypted backups",
                     "S3 archive",
                     "exports and imports",
-                    "bulk puts and deletes",
+                    "bulk puts, updates and deletes",
                     "triggers",
                     "consumer groups",
                     "queue-like tables",

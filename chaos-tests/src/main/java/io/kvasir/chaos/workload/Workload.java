@@ -78,6 +78,7 @@ public final class Workload implements AutoCloseable {
     private Optional<StreamClient> streams = Optional.empty();
     private Optional<RecoveryFileClient> recoveryFiles = Optional.empty();
     private Optional<BulkClient> bulk = Optional.empty();
+    private Optional<BulkUpdateClient> bulkUpdates = Optional.empty();
     private Optional<LockoutClient> lockout = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
@@ -263,6 +264,12 @@ public final class Workload implements AutoCloseable {
                                 archive,
                                 random("bulk"),
                                 recorder));
+        String updated = plan.prefix() + "bulk-updates";
+        client.get().createTable(updated, ItemPlace.SCHEMA, List.of(BulkUpdateClient.INDEX));
+        bulkUpdates =
+                Optional.of(
+                        new BulkUpdateClient(
+                                updated, client.get(), random("bulk updates"), recorder));
         QueueClient queue = new QueueClient(plan.prefix() + "queue", client.get(), recorder);
         queue.open();
         RandomGenerator writes = random("queue writes");
@@ -428,12 +435,16 @@ public final class Workload implements AutoCloseable {
         backups.start();
         recoveryFiles.ifPresent(RecoveryFileClient::start);
         bulk.ifPresent(BulkClient::start);
+        bulkUpdates.ifPresent(BulkUpdateClient::start);
     }
 
     /// Completes the current restore and bulk jobs. Called after `stop`, when all servers run.
     public void finishBackups() throws InterruptedException {
         if (bulk.isPresent()) {
             bulk.get().finish();
+        }
+        if (bulkUpdates.isPresent()) {
+            bulkUpdates.get().finish();
         }
         backups.finish();
         if (recoveryFiles.isPresent()) {
@@ -595,6 +606,7 @@ public final class Workload implements AutoCloseable {
         backups.close();
         recoveryFiles.ifPresent(RecoveryFileClient::close);
         bulk.ifPresent(BulkClient::close);
+        bulkUpdates.ifPresent(BulkUpdateClient::close);
         collections.close();
         documents.close();
         visibility.close();
