@@ -26,6 +26,11 @@ final class CountedCluster implements AutoCloseable {
     private static final int IDLE_WINDOWS = 3;
     private static final Duration IDLE_WINDOW = Duration.ofSeconds(2);
 
+    /// With fewer, variations of the idle cost would distort the mean.
+    private static final int REQUESTS_MIN = 200;
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
     private final KvasirServers servers;
     private final List<Long> pids;
     private final ServerAllocation allocation;
@@ -101,6 +106,10 @@ final class CountedCluster implements AutoCloseable {
         Window done;
         try (load) {
             done = Window.measure(load, time, () -> Duration.ZERO);
+            while (done.errors() == 0 && done.operations() < REQUESTS_MIN) {
+                Thread.sleep(POLL);
+                done = done.plus(Window.sinceLast(load, POLL));
+            }
         }
         done = done.plus(Window.sinceLast(load, Duration.ZERO));
         if (done.errors() > 0) {

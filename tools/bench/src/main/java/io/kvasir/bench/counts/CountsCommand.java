@@ -103,7 +103,7 @@ public final class CountsCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Duration of each measurement (default: 1).")
+            description = "Minimum duration of each measurement (default: 1).")
     private int seconds;
 
     @Option(
