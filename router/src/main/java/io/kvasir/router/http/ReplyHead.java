@@ -28,10 +28,15 @@ final class ReplyHead {
         return head;
     }
 
-    @SuppressWarnings("deprecation") // It is right for ISO 8859-1, and allocates nothing.
-    ReplyHead add(String latin1) {
-        latin1.getBytes(0, latin1.length(), reserve(latin1.length()), length);
-        length += latin1.length();
+    /// Appends the text in ISO 8859-1. Any other character becomes a question mark, because its low
+    /// byte could be a line break.
+    ReplyHead add(String text) {
+        byte[] to = reserve(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            to[length + i] = (byte) (next <= 0xFF ? next : '?');
+        }
+        length += text.length();
         return this;
     }
 

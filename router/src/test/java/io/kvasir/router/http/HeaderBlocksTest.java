@@ -35,6 +35,12 @@ class HeaderBlocksTest {
         assertThat(headers.get("content-length")).hasToString("3");
     }
 
+    /// The low bytes of these characters are a line break, which would end an HTTP/1.1 header.
+    @Test
+    void replacesCharactersBeyondLatin1() throws Http2Exception {
+        assertThat(sent("é\u010D\u010Ax").get("x-text")).hasToString("é??x");
+    }
+
     @Test
     void confirmsASmallerTable() throws Http2Exception {
         decoder.maxHeaderTableSize(100);
