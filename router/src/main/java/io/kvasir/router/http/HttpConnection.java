@@ -110,7 +110,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (bodyBytes + more > body.length) {
-
             body =
                     Arrays.copyOf(
                             body,
@@ -239,7 +238,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             // The idle timeout exceeds any request's duration, so the client is idle or not
             // reading.
             var _ = on.close();
-
         } else if (event == Event.SERVER_CLOSES) {
             ending = true;
             if (!responding) {

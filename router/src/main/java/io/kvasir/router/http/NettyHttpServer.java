@@ -20,7 +20,6 @@ import java.net.SocketException;
 /// An HTTP server on Netty. It handles requests that arrive together without waking a thread for
 /// each.
 public final class NettyHttpServer implements HttpServer {
-
     static final int HEADERS_BYTES_MAX = 64 * 1024;
 
     private static final int CONNECTIONS_BACKLOG = 4096;

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// encoder allocates several buffers and promises per response, which costs a router 7% more CPU.
 final class ReplyFrames implements Http2RemoteFlowController.FlowControlled {
     private static final int BYTES_MAX = 32 * 1024;
-
     private static final short NO_FLAGS = 0;
 
     private final Http2ConnectionHandler connection;

@@ -44,7 +44,6 @@ import java.util.concurrent.CompletableFuture;
 /// The handler of TransactWriteItems.
 record TransactWriteItemsHandler(Core core)
         implements ApiOperation.Handler<CompletableFuture<byte[]>> {
-
     static final Shape.Structure INPUT =
             Shape.structure("TransactWriteItemsInput")
                     .with(
