@@ -6,7 +6,6 @@ import io.kvasir.bench.store.Store;
 import io.kvasir.bench.workload.Workload;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +123,7 @@ final class SequentialComparison {
     }
 
     private Collection<List<Workload>> suites(Target target, Store store) {
-        Map<Workload.Suite, List<Workload>> suites = new EnumMap<>(Workload.Suite.class);
+        Map<Workload.Suite, List<Workload>> suites = new LinkedHashMap<>();
         for (Workload workload : plan.workloads()) {
             String whyNot = store.whyNot(workload);
             if (whyNot.isEmpty()) {
