@@ -1,5 +1,6 @@
 package io.kvasir.cli.backup;
 
+import com.google.common.collect.Lists;
 import io.kvasir.archive.json.JsonFormat;
 import io.kvasir.archive.json.JsonItems;
 import io.kvasir.cli.item.TextInput;
@@ -176,29 +177,30 @@ public final class RestoreItemsCommand implements Callable<Integer> {
 
     private void compare(Backups backups, RestoreSource source, List<Item> keys) {
         long unchanged = 0;
-        long differing = 0;
         long timeMs = 0;
-        for (int from = 0; from < keys.size(); from += KEYS_PER_REQUEST) {
-            RestoreItemsRequest.Builder request =
-                    RestoreItemsRequest.newBuilder()
-                            .setTable(table)
-                            .setSource(source)
-                            .setApply(apply);
-            keys.subList(from, Math.min(keys.size(), from + KEYS_PER_REQUEST))
-                    .forEach(key -> request.addKeys(ItemCodec.toWire(key)));
-            RestoreItemsResponse response = backups.restoreItems(request.build());
-            for (ItemDifference difference : response.getDifferencesList()) {
-                outcomes.merge(difference.getOutcome(), 1, Integer::sum);
-                if (output.isJson()) {
-                    screen.out().println(json(difference).text());
-                } else {
-                    print(difference);
+        RestoreItemsRequest.Builder request =
+                RestoreItemsRequest.newBuilder()
+                        .setTable(table)
+                        .setSource(source)
+                        .setApply(apply)
+                        .setPaged(true);
+        for (List<Item> some : Lists.partition(keys, KEYS_PER_REQUEST)) {
+            request.clearKeys().clearExclusiveStartKey();
+            some.forEach(key -> request.addKeys(ItemCodec.toWire(key)));
+            RestoreItemsResponse response;
+            do {
+                response = backups.restoreItems(request.build());
+                response.getDifferencesList().forEach(this::report);
+                unchanged += response.getUnchanged();
+                timeMs = response.getTimeMs();
+                request.setExclusiveStartKey(response.getLastEvaluatedKey());
+                if (at != null) {
+                    // All requests must compare with the same time, also for `latest`.
+                    request.getSourceBuilder().setTimeMs(timeMs);
                 }
-            }
-            unchanged += response.getUnchanged();
-            differing += response.getDifferencesCount();
-            timeMs = response.getTimeMs();
+            } while (response.hasLastEvaluatedKey());
         }
+        long differing = outcomes.values().stream().mapToLong(count -> count).sum();
         if (unchanged + differing == 0) {
             screen.warn("no item has these keys, neither then nor now");
         }
@@ -219,6 +221,15 @@ public final class RestoreItemsCommand implements Callable<Integer> {
                                 + differing
                                 + " different"
                                 + (differing == 0 ? "" : next));
+    }
+
+    private void report(ItemDifference difference) {
+        outcomes.merge(difference.getOutcome(), 1, Integer::sum);
+        if (output.isJson()) {
+            screen.out().println(json(difference).text());
+        } else {
+            print(difference);
+        }
     }
 
     private void print(ItemDifference difference) {

@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -264,6 +265,41 @@ class BackupsIT {
             assertRejected(
                     ErrorCode.INVALID_RESTORE_TIME, () -> backups.restore("Carts", time, "Never"));
         }
+    }
+
+    @Test
+    void writesLargeItemCollectionsBackInPages() {
+        client.createTable("Pages", KEYS);
+        AttributeValue large = AttributeValue.of("x".repeat(300_000));
+        List<Item> before =
+                IntStream.range(0, 12)
+                        .mapToObj(i -> item("c" + i % 2, "" + i, 1).with("text", large))
+                        .toList();
+        before.forEach(item -> put("Pages", item));
+        var request = RestoreItemsRequest.newBuilder().setTable("Pages").setApply(true);
+        request.getSourceBuilder()
+                .setBackupId(backups.await(backups.create("Pages").getFirst().getId()).getId());
+        for (Item key :
+                List.of(
+                        Item.of("id", AttributeValue.of("c0")),
+                        key("c1", "1"),
+                        Item.of("id", AttributeValue.of("c1")))) {
+            request.addKeys(ItemCodec.toWire(key));
+        }
+        before.forEach(item -> put("Pages", item.with("n", AttributeValue.of(2))));
+        assertRejected(ErrorCode.LIMIT_EXCEEDED, () -> backups.restoreItems(request.build()));
+
+        List<Integer> pages = new ArrayList<>();
+        RestoreItemsResponse page;
+        do {
+            page = backups.restoreItems(request.setPaged(true).build());
+            assertThat(page.getUnchanged()).isZero();
+            pages.add(page.getDifferencesCount());
+            request.setExclusiveStartKey(page.getLastEvaluatedKey());
+        } while (page.hasLastEvaluatedKey());
+        assertThat(pages).containsExactly(5, 5, 2);
+        assertThat(client.pages(Scan.of("Pages").strong()).items())
+                .containsExactlyInAnyOrderElementsOf(before);
     }
 
     @Test

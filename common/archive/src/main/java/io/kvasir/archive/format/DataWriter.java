@@ -8,6 +8,7 @@ import io.kvasir.proto.internal.v1.ArchiveRecord;
 import io.kvasir.proto.internal.v1.ArchiveRecords;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -45,6 +46,12 @@ public final class DataWriter {
     public static long estimatedBytes(List<ArchiveFile> files) {
         return storedBytes(files)
                 + RECORD_OVERHEAD_BYTES * files.stream().mapToLong(ArchiveFile::getRecords).sum();
+    }
+
+    /// Reads the selected records of a writer's objects, in the order in which they were added.
+    public static Iterator<ArchiveRecord> read(
+            BackupStore archive, List<ArchiveFile> files, KeySelection keys) {
+        return new TableReader(archive, keys).records(files, _ -> true);
     }
 
     public void add(ArchiveRecord record) {

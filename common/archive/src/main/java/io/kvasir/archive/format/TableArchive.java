@@ -342,14 +342,23 @@ public final class TableArchive {
     }
 
     /// Returns the items written after `from` and up to `to`, in key order, except those that exist
-    /// at neither version.
+    /// at neither version. If they are few, it reads only the objects that can hold them.
     public Cursor<ItemChange> changes(long from, long to, KeySelection keys) {
         Cursor<ArchiveRecord> changes = lastChanges(from, to, keys);
         try {
-            Cursor<ArchiveRecord> items = items(from, keys);
+            List<ArchiveRecord> first = firstObject(changes);
+            Cursor<ArchiveRecord> items =
+                    items(
+                            from,
+                            changes.hasNext()
+                                    ? keys
+                                    : keys.narrowedTo(
+                                            first.stream().map(ArchiveRecord::getKey).toList()));
             PeekingIterator<ArchiveRecord> before = Iterators.peekingIterator(items);
             Iterator<ItemChange> all =
-                    Iterators.transform(changes, change -> withOldItem(change, before));
+                    Iterators.transform(
+                            Iterators.concat(first.iterator(), changes),
+                            change -> withOldItem(change, before));
             return Cursor.of(
                     Iterators.filter(
                             all,
@@ -362,6 +371,16 @@ public final class TableArchive {
             changes.close();
             throw e;
         }
+    }
+
+    /// Reads as many records as fill one data object.
+    private List<ArchiveRecord> firstObject(Iterator<ArchiveRecord> records) {
+        List<ArchiveRecord> first = new ArrayList<>();
+        for (long bytes = 0; bytes < archive.objectBytes() && records.hasNext(); ) {
+            first.add(records.next());
+            bytes += first.getLast().getSerializedSize() + DataWriter.RECORD_OVERHEAD_BYTES;
+        }
+        return first;
     }
 
     private static ItemChange withOldItem(
@@ -377,7 +396,8 @@ public final class TableArchive {
                 change.hasItem() ? Optional.of(change.getItem()) : Optional.empty());
     }
 
-    private Cursor<ArchiveRecord> lastChanges(long after, long until, KeySelection keys) {
+    /// Returns the last change of each key after one version and up to another, in key order.
+    public Cursor<ArchiveRecord> lastChanges(long after, long until, KeySelection keys) {
         List<ArchiveFile> files = withTimeline(timeline -> logFiles(timeline, after, until));
         return new TableReader(archive, keys).changes(files, after, until, TableReader.LAST);
     }

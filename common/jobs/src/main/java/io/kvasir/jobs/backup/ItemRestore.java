@@ -1,7 +1,11 @@
 package io.kvasir.jobs.backup;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.Cursor;
+import io.kvasir.archive.format.ItemChange;
 import io.kvasir.archive.format.KeySelection;
 import io.kvasir.model.Bytes;
 import io.kvasir.model.Versions;
@@ -37,21 +41,22 @@ import io.kvasir.routing.request.ReturnValues;
 import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.WriteOptions;
 import io.kvasir.routing.request.WriteReply;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.StringJoiner;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// One comparison of chosen live items with an earlier state. The caller's policies apply to its
-/// reads and writes.
+/// One page of a comparison of chosen live items with an earlier state. It compares as a rewind
+/// does, but reads and writes with item requests, so that the caller's policies apply to each item.
+/// A page is compared before any of it is written.
 final class ItemRestore {
     private static final int KEYS_MAX = 100;
     private static final int ITEMS_MAX = 1000;
@@ -63,9 +68,6 @@ final class ItemRestore {
     private final DataPlane data;
     private final Table table;
     private final Caller caller;
-    private final SortedMap<Bytes, Item> live = new TreeMap<>();
-    private final SortedMap<Bytes, Item> archived = new TreeMap<>();
-    private long bytes;
 
     ItemRestore(DataPlane data, Table table, Caller caller) {
         this.data = data;
@@ -88,18 +90,102 @@ final class ItemRestore {
                             + table.name()
                             + " has a different key schema than the source of the restore");
         }
-        List<Item> keys = request.getKeysList().stream().map(ItemCodec::fromWire).toList();
-        List<KeyRange> ranges = keys.stream().map(this::range).toList();
-        keys.forEach(this::readLive);
-        readArchived(ranges, points, point);
-        SortedSet<Bytes> all = new TreeSet<>(live.keySet());
-        all.addAll(archived.keySet());
+        ByteString after =
+                request.hasExclusiveStartKey()
+                        ? archiveKey(
+                                ItemKeys.ofKey(
+                                        table, ItemCodec.fromWire(request.getExclusiveStartKey())))
+                        : ByteString.EMPTY;
+        List<Selected> keys = selected(request.getKeysList());
         RestoreItemsResponse.Builder response =
                 RestoreItemsResponse.newBuilder().setTimeMs(Versions.millis(point.getVersion()));
-        all.stream()
-                .filter(key -> !Objects.equals(live.get(key), archived.get(key)))
-                .forEach(key -> response.addDifferences(difference(key, request.getApply())));
-        return response.setUnchanged(all.size() - response.getDifferencesCount()).build();
+        List<ItemChange> page;
+        KeySelection prefixes =
+                KeySelection.withPrefixes(
+                        keys.stream().map(each -> archiveKey(each.range.start())).toList());
+        try (Cursor<ArchiveRecord> archived = points.items(point, prefixes.startingAfter(after))) {
+            PeekingIterator<ItemChange> all =
+                    Iterators.peekingIterator(
+                            ItemChange.between(
+                                    Iterators.filter(
+                                            archived,
+                                            item ->
+                                                    keys.stream()
+                                                            .anyMatch(each ->
+                                                                    each.range.contains(
+                                                                            globalKey(
+                                                                                    item
+                                                                                            .getKey())))),
+                                    Iterators.concat(
+                                            Iterators.transform(
+                                                    keys.iterator(),
+                                                    each -> live(each, globalKey(after))))));
+            page = page(all);
+            if (all.hasNext() && !request.getPaged()) {
+                throw new RequestFailedException(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the keys select more than %d items or %d MB; name fewer keys, or set paged"
+                                .formatted(ITEMS_MAX, BYTES_MAX >> 20));
+            }
+            if (all.hasNext()) {
+                response.setLastEvaluatedKey(
+                        ItemCodec.toWire(ItemKeys.keyOf(table, globalKey(page.getLast().key()))));
+            }
+        }
+        page.stream()
+                .filter(change -> !change.isUnchanged())
+                .forEach(change -> response.addDifferences(difference(change, request.getApply())));
+        return response.setUnchanged(page.size() - response.getDifferencesCount()).build();
+    }
+
+    private static List<ItemChange> page(PeekingIterator<ItemChange> rest) {
+        List<ItemChange> page = new ArrayList<>();
+        long bytes = 0;
+        int archived = 0;
+        int live = 0;
+        while (rest.hasNext()) {
+            ItemChange next = rest.peek();
+            archived += next.oldItem().isPresent() ? 1 : 0;
+            live += next.newItem().isPresent() ? 1 : 0;
+            bytes += size(next.oldItem()) + size(next.newItem());
+            if (Math.max(archived, live) > ITEMS_MAX || bytes > BYTES_MAX) {
+                break;
+            }
+            page.add(rest.next());
+        }
+        return page;
+    }
+
+    private static int size(Optional<ByteString> item) {
+        return item.map(ByteString::size).orElse(0);
+    }
+
+    /// A key of the request, and the global keys that it selects.
+    private record Selected(Item key, KeyRange range) {}
+
+    /// Sorts the keys, and drops those that another one covers.
+    private List<Selected> selected(List<io.kvasir.proto.v1.Item> keys) {
+        List<Selected> sorted = new ArrayList<>();
+        keys.stream()
+                .map(ItemCodec::fromWire)
+                .map(key -> new Selected(key, range(key)))
+                .sorted(Comparator.comparing(each -> each.range.start()))
+                .forEachOrdered(each -> {
+                    if (sorted.isEmpty() || !sorted.getLast().range.contains(each.range)) {
+                        sorted.add(each);
+                    }
+                });
+        return sorted;
+    }
+
+    private static ByteString archiveKey(Bytes globalKey) {
+        return ItemCodec.toWire(globalKey.from(GlobalKey.KEYSPACE_BYTES));
+    }
+
+    private Bytes globalKey(ByteString archiveKey) {
+        return GlobalKey.keyspaceRange(table.keyspace())
+                .start()
+                .concat(ItemCodec.fromWire(archiveKey));
     }
 
     /// Returns the partition key's value if the key selects an item collection.
@@ -121,71 +207,75 @@ final class ItemRestore {
         return new KeyRange(exact, exact.successor());
     }
 
-    private void readLive(Item key) {
-        Optional<AttributeValue> collection = collection(key);
-        if (collection.isEmpty()) {
-            DataPlane.await(data.get(new GetItem(table.name(), key, ReadOptions.STRONG), caller))
-                    .item()
-                    .ifPresent(item -> add(live, item));
-            return;
+    /// Reads the live items of a key that follow `after`, one page at a time.
+    private Iterator<ArchiveRecord> live(Selected selected, Bytes after) {
+        if (!selected.range.contains(after) && selected.range.start().compareTo(after) < 0) {
+            return Collections.emptyIterator();
         }
+        Optional<Item> start =
+                Optional.of(after)
+                        .filter(selected.range::contains)
+                        .map(key -> ItemKeys.keyOf(table, key));
+        Optional<AttributeValue> collection = collection(selected.key);
+        if (collection.isEmpty()) {
+            return start.isPresent()
+                    ? Collections.emptyIterator()
+                    : DataPlane.await(
+                                    data.get(
+                                            new GetItem(
+                                                    table.name(), selected.key, ReadOptions.STRONG),
+                                            caller))
+                            .item()
+                            .map(this::record)
+                            .stream()
+                            .iterator();
+        }
+        Iterator<Page> pages =
+                new AbstractIterator<>() {
+                    private @Nullable Page last;
+
+                    @Override
+                    protected @Nullable Page computeNext() {
+                        if (last != null && last.lastEvaluatedKey().isEmpty()) {
+                            return endOfData();
+                        }
+                        last =
+                                query(
+                                        collection.get(),
+                                        last == null ? start : last.lastEvaluatedKey());
+                        return last;
+                    }
+                };
+        return Iterators.concat(
+                Iterators.transform(
+                        pages, page -> page.items().stream().map(this::record).iterator()));
+    }
+
+    private Page query(AttributeValue partitionKey, Optional<Item> after) {
         PageOptions options =
                 PageOptions.DEFAULT
                         .withRead(ReadOptions.STRONG)
                         .withSubstitutions(
                                 new Substitutions(
                                         Map.of("#key", table.keySchema().partitionKey().name()),
-                                        Map.of(":key", collection.get())));
-        Optional<Item> after = Optional.empty();
-        do {
-            Page page =
-                    DataPlane.await(
-                            data.query(
-                                    new Query(
-                                            table.name(),
-                                            "#key = :key",
-                                            false,
-                                            options.startingAfter(after)),
-                                    caller));
-            page.items().forEach(item -> add(live, item));
-            after = page.lastEvaluatedKey();
-        } while (after.isPresent());
+                                        Map.of(":key", partitionKey)));
+        return DataPlane.await(
+                data.query(
+                        new Query(table.name(), "#key = :key", false, options.startingAfter(after)),
+                        caller));
     }
 
-    private void readArchived(List<KeyRange> ranges, RestorePoints points, RestorePoint point) {
-        Bytes keyspace = GlobalKey.keyspaceRange(table.keyspace()).start();
-        List<ByteString> prefixes =
-                ranges.stream()
-                        .map(range ->
-                                ItemCodec.toWire(range.start().from(GlobalKey.KEYSPACE_BYTES)))
-                        .toList();
-        try (Cursor<ArchiveRecord> records =
-                points.items(point, KeySelection.withPrefixes(prefixes))) {
-            records.forEachRemaining(record -> {
-                Bytes key = keyspace.concat(ItemCodec.fromWire(record.getKey()));
-                if (ranges.stream().anyMatch(range -> range.contains(key))) {
-                    add(archived, EncodedItem.of(record.getItem()));
-                }
-            });
-        }
+    private ArchiveRecord record(EncodedItem item) {
+        return ArchiveRecord.newBuilder()
+                .setKey(archiveKey(ItemKeys.ofItem(table, item.item())))
+                .setItem(item.bytes())
+                .build();
     }
 
-    private void add(Map<Bytes, Item> items, EncodedItem item) {
-        if (items.put(ItemKeys.ofItem(table, item.item()), item.item()) == null) {
-            bytes += item.bytes().size();
-        }
-        if (items.size() > ITEMS_MAX || bytes > BYTES_MAX) {
-            throw new RequestFailedException(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "the keys select more than %d items or %d MB; name fewer keys, or restore into a new table"
-                            .formatted(ITEMS_MAX, BYTES_MAX >> 20));
-        }
-    }
-
-    private ItemDifference difference(Bytes globalKey, boolean apply) {
-        Item key = ItemKeys.keyOf(table, globalKey);
-        Item now = live.getOrDefault(globalKey, Item.EMPTY);
-        Item then = archived.getOrDefault(globalKey, Item.EMPTY);
+    private ItemDifference difference(ItemChange change, boolean apply) {
+        Item key = ItemKeys.keyOf(table, globalKey(change.key()));
+        Item now = change.newItem().map(ItemCodec::fromBytes).orElse(Item.EMPTY);
+        Item then = change.oldItem().map(ItemCodec::fromBytes).orElse(Item.EMPTY);
         ItemDifference.Builder difference =
                 ItemDifference.newBuilder().setKey(ItemCodec.toWire(key));
         if (!now.isEmpty()) {
