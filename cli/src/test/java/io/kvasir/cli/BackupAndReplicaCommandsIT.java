@@ -146,6 +146,12 @@ class BackupAndReplicaCommandsIT {
         assertThat(field(ok(HOME, items + " ada 1 --apply --json"), "outcome"))
                 .isEqualTo("APPLIED");
         assertThat(ok(HOME, items + " ada")).contains("was created").doesNotContain("total");
+        String rewind = "table rewind Orders ada --at " + found.group(1);
+        assertThat(ok(HOME, rewind + " --dry-run"))
+                .contains("would rewind 1 item", "delete   {", "\"n\":2");
+        String id = field(ok(HOME, rewind + " --json"), "id");
+        assertThat(ok(HOME, items + " ada")).isEmpty();
+        assertThat(ok(HOME, "table rewind Orders --undo " + id)).contains("1 put back");
         assertThat(field(ok(HOME, "table recovery Orders off --json"), "enabled"))
                 .isEqualTo("false");
     }

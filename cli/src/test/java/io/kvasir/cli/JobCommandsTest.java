@@ -248,6 +248,22 @@ class JobCommandsTest {
         assertThat(err()).contains(error);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--all-items | pass one of --at",
+                "--at 5m | pass a partition key",
+                "--at latest --all-items | needs an earlier time",
+                "--at 5m --all-items --index other | cannot select through an index",
+                "--undo 1 ada | neither a selection",
+                "--undo 1 --dry-run | nor --dry-run"
+            })
+    void rewindIgnoresNoArgument(String arguments, String error) {
+        assertThat(run("table rewind Orders " + arguments)).isEqualTo(2);
+        assertThat(err()).contains(error);
+    }
+
     private String restore(RestoreTableRequest request) {
         String table = request.getTargetTable();
         long timeMs =

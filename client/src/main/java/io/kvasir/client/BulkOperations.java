@@ -7,8 +7,10 @@ import io.kvasir.proto.v1.CancelBulkOperationRequest;
 import io.kvasir.proto.v1.DescribeBulkOperationRequest;
 import io.kvasir.proto.v1.ListBulkOperationsRequest;
 import io.kvasir.proto.v1.ListBulkOperationsResponse;
+import io.kvasir.proto.v1.UndoRewindRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /// The API for jobs that change many items of a live table. It needs routers. All methods throw
 /// [KvasirException] on failure.
@@ -41,6 +43,31 @@ public final class BulkOperations {
         return calls.call(
                 BulkOperationsGrpc.getStartBulkUpdateMethod(),
                 request.toWire(),
+                Kind.REPEATABLE_WRITE);
+    }
+
+    /// Starts a rewind, which continues without this client. It is not atomic, and leaves alone
+    /// every item that is written or deleted after this call.
+    public BulkOperation rewind(Rewind request) {
+        return calls.call(
+                BulkOperationsGrpc.getStartRewindMethod(), request.toWire(), Kind.REPEATABLE_WRITE);
+    }
+
+    /// Starts to revert the writes of a rewind that has ended, except in items that have changed
+    /// since.
+    public BulkOperation undoRewind(String table, String id) {
+        return undoRewind(UndoRewindRequest.newBuilder().setTable(table).setId(id).build());
+    }
+
+    /// Like [#undoRewind(String, String)], with a rate or a token.
+    public BulkOperation undoRewind(UndoRewindRequest request) {
+        return calls.call(
+                BulkOperationsGrpc.getUndoRewindMethod(),
+                request.getClientRequestToken().isEmpty()
+                        ? request.toBuilder()
+                                .setClientRequestToken(UUID.randomUUID().toString())
+                                .build()
+                        : request,
                 Kind.REPEATABLE_WRITE);
     }
 

@@ -112,7 +112,7 @@ final class BulkUpdateClient implements AutoCloseable {
                                 addition(BulkUpdateModel.RANK, ITEMS)));
         for (int write = 0; write < WRITES; write++) {
             if (write == WRITES / 6 || write == WRITES / 2) {
-                reshape(write < WRITES / 2);
+                reshape(client, table, write < WRITES / 2);
             }
             write(model, random.nextInt(ITEMS));
             Thread.sleep(WRITE_PAUSE_MILLIS);
@@ -162,7 +162,7 @@ final class BulkUpdateClient implements AutoCloseable {
     }
 
     /// Asks for a split in the middle of the table, or for the merge that undoes it.
-    private void reshape(boolean splits) {
+    static void reshape(KvasirClient client, String table, boolean splits) {
         try {
             KeyspaceId keyspace =
                     new KeyspaceId(client.admin().table(table).getTable().getKeyspace());

@@ -79,6 +79,7 @@ public final class Workload implements AutoCloseable {
     private Optional<RecoveryFileClient> recoveryFiles = Optional.empty();
     private Optional<BulkClient> bulk = Optional.empty();
     private Optional<BulkUpdateClient> bulkUpdates = Optional.empty();
+    private final List<RewindClient> rewinds = new ArrayList<>();
     private Optional<LockoutClient> lockout = Optional.empty();
     private Optional<GroupClient> group = Optional.empty();
     private Optional<TriggerClient> trigger = Optional.empty();
@@ -232,6 +233,20 @@ public final class Workload implements AutoCloseable {
         optionalSteps.add(lockout.get());
     }
 
+    private void prepareRewinds() {
+        for (boolean hasRecovery : List.of(true, false)) {
+            String table = plan.prefix() + (hasRecovery ? "rewind-time" : "rewind-backup");
+            create(table, ItemPlace.SCHEMA);
+            rewinds.add(
+                    new RewindClient(
+                            table,
+                            hasRecovery,
+                            client.get(),
+                            random("rewind " + hasRecovery),
+                            recorder));
+        }
+    }
+
     /// Adds the checks of a backup schedule. Needs `cluster-config`.
     public void prepareSchedule() {
         backups.useSchedule();
@@ -270,6 +285,7 @@ public final class Workload implements AutoCloseable {
                 Optional.of(
                         new BulkUpdateClient(
                                 updated, client.get(), random("bulk updates"), recorder));
+        prepareRewinds();
         QueueClient queue = new QueueClient(plan.prefix() + "queue", client.get(), recorder);
         queue.open();
         RandomGenerator writes = random("queue writes");
@@ -436,6 +452,7 @@ public final class Workload implements AutoCloseable {
         recoveryFiles.ifPresent(RecoveryFileClient::start);
         bulk.ifPresent(BulkClient::start);
         bulkUpdates.ifPresent(BulkUpdateClient::start);
+        rewinds.forEach(RewindClient::start);
     }
 
     /// Completes the current restore and bulk jobs. Called after `stop`, when all servers run.
@@ -445,6 +462,9 @@ public final class Workload implements AutoCloseable {
         }
         if (bulkUpdates.isPresent()) {
             bulkUpdates.get().finish();
+        }
+        for (RewindClient rewind : rewinds) {
+            rewind.finish();
         }
         backups.finish();
         if (recoveryFiles.isPresent()) {
@@ -607,6 +627,7 @@ public final class Workload implements AutoCloseable {
         recoveryFiles.ifPresent(RecoveryFileClient::close);
         bulk.ifPresent(BulkClient::close);
         bulkUpdates.ifPresent(BulkUpdateClient::close);
+        rewinds.forEach(RewindClient::close);
         collections.close();
         documents.close();
         visibility.close();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The look-up of backups by ID, ARN or name.
-final class BackupNames {
-    static final String FORMS = "A backup's ID, ARN or name.";
+public final class BackupNames {
+    public static final String FORMS = "A backup's ID, ARN or name.";
 
     private BackupNames() {}
 
@@ -21,7 +21,7 @@ final class BackupNames {
 
     /// @param table restricts a name to one table's backups; may be empty
     /// @throws InvalidArgumentException unless the text identifies one backup
-    static String id(Backups backups, String text, String table) {
+    public static String id(Backups backups, String text, String table) {
         return id(text).orElseGet(() -> {
             List<Backup> found = all(backups, text, table);
             if (found.size() > 1) {

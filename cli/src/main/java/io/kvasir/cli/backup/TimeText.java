@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A parser of the `--at` argument, a past time.
-final class TimeText {
-    static final String FORMS =
+public final class TimeText {
+    public static final String FORMS =
             "latest, an age (15m, '2 hours ago'), a local time (14:05, 'yesterday 23:50',"
                     + " '2026-12-24 08:00'), a time with a zone (2026-12-24T08:00:00Z), or Unix seconds";
 
@@ -69,7 +69,7 @@ final class TimeText {
     }
 
     /// As [#parse(String, ZonedDateTime)], by this machine's clock and zone.
-    static Optional<Long> parse(@Nullable String text) {
+    public static Optional<Long> parse(@Nullable String text) {
         return text == null
                 ? Optional.empty()
                 : parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
@@ -110,7 +110,7 @@ final class TimeText {
     }
 
     /// Formats in UTC, without loss, so that the result is a valid argument.
-    static String shown(long millis) {
+    public static String shown(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 }

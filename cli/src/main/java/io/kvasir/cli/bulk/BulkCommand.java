@@ -47,7 +47,10 @@ public final class BulkCommand {
             @Mixin Connection connection,
             @Mixin Output output,
             @Parameters(paramLabel = "ID") String id) {
-        return show(connection, output, bulk -> List.of(bulk.describe(id)));
+        try (KvasirClient client = connection.open()) {
+            printOne(screen, output, client.bulk().describe(id));
+        }
+        return 0;
     }
 
     @Command(
@@ -71,9 +74,16 @@ public final class BulkCommand {
         return 0;
     }
 
+    static void printOne(Screen screen, Output output, BulkOperation operation) {
+        print(screen, output, List.of(operation));
+        if (operation.hasRewind() && !output.isJson()) {
+            RewindOutput.print(screen, operation);
+        }
+    }
+
     static void print(Screen screen, Output output, List<BulkOperation> operations) {
         if (output.isJson()) {
-            operations.forEach(each -> screen.out().println(json(each).text()));
+            operations.forEach(each -> screen.out().println(json(each, output).text()));
             return;
         }
         TextTable table =
@@ -87,7 +97,10 @@ public final class BulkCommand {
                                     each.getId(),
                                     each.getDryRun()
                                             ? "dry run"
-                                            : each.getKind().name().toLowerCase(Locale.ROOT),
+                                            : each.getKind()
+                                                    .name()
+                                                    .toLowerCase(Locale.ROOT)
+                                                    .replace('_', ' '),
                                     each.getTable(),
                                     each.getState(),
                                     each.getReadItems(),
@@ -111,7 +124,7 @@ public final class BulkCommand {
                                         + each.getFirstFailure()));
     }
 
-    private static Json json(BulkOperation operation) {
+    private static Json json(BulkOperation operation, Output output) {
         JsonObject json =
                 Json.object()
                         .put("id", operation.getId())
@@ -126,6 +139,10 @@ public final class BulkCommand {
                         .put("fraction", operation.getFraction())
                         .put("startTimeMs", operation.getStartTimeMs())
                         .put("endTimeMs", operation.getEndTimeMs())
+                        .putIf(
+                                operation.hasRewind(),
+                                "rewind",
+                                RewindOutput.json(operation.getRewind(), output))
                         .put("error", operation.getError());
         return operation.getKind() == BulkOperation.Kind.UPDATE
                 ? json.put("firstFailure", operation.getFirstFailure())

@@ -2,7 +2,7 @@ package io.kvasir.cli.bulk;
 
 import io.kvasir.cli.terminal.Screen;
 import io.kvasir.client.BulkDelete;
-import io.kvasir.client.BulkOperations;
+import io.kvasir.client.KvasirClient;
 import io.kvasir.proto.v1.BulkOperation;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -26,7 +26,7 @@ public final class BulkDeleteCommand extends SelectingCommand {
     }
 
     @Override
-    BulkOperation start(BulkOperations bulk, Request request) {
+    BulkOperation start(KvasirClient client, Request request) {
         BulkDelete selected =
                 request.query()
                         .map(BulkDelete::of)
@@ -35,6 +35,6 @@ public final class BulkDeleteCommand extends SelectingCommand {
                                         ? BulkDelete.allItems(request.table())
                                         : BulkDelete.matching(request.table(), request.filter()));
         BulkDelete job = selected.index(request.index()).maxWriteUnits(request.maxWriteUnits());
-        return bulk.delete(request.dryRun() ? job.dryRun() : job);
+        return client.bulk().delete(request.dryRun() ? job.dryRun() : job);
     }
 }

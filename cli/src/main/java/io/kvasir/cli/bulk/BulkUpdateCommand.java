@@ -1,8 +1,8 @@
 package io.kvasir.cli.bulk;
 
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.client.BulkOperations;
 import io.kvasir.client.BulkUpdate;
+import io.kvasir.client.KvasirClient;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.proto.v1.BulkOperation;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class BulkUpdateCommand extends SelectingCommand {
     }
 
     @Override
-    BulkOperation start(BulkOperations bulk, Request request) {
+    BulkOperation start(KvasirClient client, Request request) {
         BulkUpdate selected =
                 request.query()
                         .map(query -> BulkUpdate.of(query, request.update()))
@@ -50,6 +50,6 @@ public final class BulkUpdateCommand extends SelectingCommand {
                                                 request.filter(),
                                                 request.update()));
         BulkUpdate job = selected.index(request.index()).maxWriteUnits(request.maxWriteUnits());
-        return bulk.update(request.dryRun() ? job.dryRun() : job);
+        return client.bulk().update(request.dryRun() ? job.dryRun() : job);
     }
 }

@@ -13,7 +13,6 @@ import io.kvasir.cli.option.SortKeyOptions;
 import io.kvasir.cli.option.ValueTypes;
 import io.kvasir.cli.option.WaitLimit;
 import io.kvasir.cli.terminal.Screen;
-import io.kvasir.client.BulkOperations;
 import io.kvasir.client.Expression;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.Query;
@@ -42,13 +41,13 @@ abstract class SelectingCommand implements Callable<Integer> {
     private final Screen screen;
     private final String verb;
 
-    @Mixin private Connection connection;
+    @Mixin Connection connection;
     @Mixin private Output output;
-    @Mixin private Confirmation confirmation;
-    @Mixin private WaitLimit limit;
+    @Mixin Confirmation confirmation;
+    @Mixin WaitLimit limit;
     @Mixin private PlaceholderOptions placeholders;
     @Mixin private SortKeyOptions sortKey;
-    @Mixin private IndexOption order;
+    @Mixin IndexOption order;
 
     @Option(
             names = "--filter",
@@ -57,7 +56,7 @@ abstract class SelectingCommand implements Callable<Integer> {
     private @Nullable String filter;
 
     @Option(names = "--all-items", description = "Select all items of the table, or of the index.")
-    private boolean allItems;
+    boolean allItems;
 
     @Option(names = "--dry-run", description = "Only count the items.")
     private boolean dryRun;
@@ -72,14 +71,14 @@ abstract class SelectingCommand implements Callable<Integer> {
             names = "--max-write-units",
             paramLabel = "N",
             description =
-                    "Use at most N write units and N read units per second (default: no limit).")
-    private long maxWriteUnits;
+                    "Use at most N write units per second, and N read units to read the table (default: no limit).")
+    long maxWriteUnits;
 
     @Option(names = "--no-wait", description = "Return once the operation has started.")
     private boolean noWait;
 
     @Parameters(index = "0", paramLabel = "TABLE")
-    private String table;
+    String table;
 
     @Parameters(
             index = "1..*",
@@ -113,7 +112,7 @@ abstract class SelectingCommand implements Callable<Integer> {
     /// The text of the update expression; absent for a delete.
     abstract Optional<String> update();
 
-    abstract BulkOperation start(BulkOperations bulk, Request request);
+    abstract BulkOperation start(KvasirClient client, Request request);
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -122,29 +121,46 @@ abstract class SelectingCommand implements Callable<Integer> {
         try (KvasirClient client = connection.open()) {
             Selection selection = selection(client);
             if (!dryRun && confirmation.willAsk(screen)) {
-                selection.preview().print(screen);
+                show(selection.preview());
             }
             if (!dryRun && !confirmation.isGiven(screen, question())) {
                 return 1;
             }
-            BulkOperation started = start(client.bulk(), selection.request());
-            if (noWait) {
-                BulkCommand.print(screen, output, List.of(started));
-                return 0;
-            }
-            screen.err().println("started; to stop it: kvasir bulk cancel " + started.getId());
-            return report(
-                    new JobWait<BulkOperation>(
-                                    screen,
-                                    each -> client.bulk().describe(each.getId()),
-                                    this::status,
-                                    "kvasir bulk describe " + started.getId())
-                            .forAll(List.of(started), end::isExpired)
-                            .getFirst());
+            return follow(client, start(client, selection.request()), end);
         }
     }
 
-    private String question() {
+    void show(SelectionPreview preview) {
+        preview.print(screen);
+    }
+
+    /// Waits for a job and reports on it, and returns the exit status.
+    int follow(KvasirClient client, BulkOperation started, Deadline end)
+            throws IOException, InterruptedException {
+        if (noWait) {
+            BulkCommand.print(screen, output, List.of(started));
+            return 0;
+        }
+        screen.err().println("started; to stop it: kvasir bulk cancel " + started.getId());
+        return report(
+                new JobWait<BulkOperation>(
+                                screen,
+                                each -> client.bulk().describe(each.getId()),
+                                this::status,
+                                "kvasir bulk describe " + started.getId())
+                        .forAll(List.of(started), end::isExpired)
+                        .getFirst());
+    }
+
+    boolean hasSelectionOrDryRun() {
+        return allItems
+                || !partitionKey.isEmpty()
+                || filter != null
+                || sortKey.count() > 0
+                || dryRun;
+    }
+
+    String question() {
         return "%s %s items of %stable %s?"
                 .formatted(
                         update().isPresent() ? "Update" : "Delete",
@@ -253,18 +269,26 @@ abstract class SelectingCommand implements Callable<Integer> {
     private int report(BulkOperation last) {
         boolean isComplete = last.getState() == BulkOperation.State.COMPLETED;
         if (isComplete && !output.isJson()) {
-            screen.out()
-                    .println(
-                            (dryRun ? "would " + verb + " " : verb + "d ")
-                                    + Plural.of(last.getChangedItems(), "item")
-                                    + " of "
-                                    + table);
+            summarize(last);
         } else {
-            BulkCommand.print(screen, output, List.of(last));
+            BulkCommand.printOne(screen, output, last);
         }
         if (last.getEndTimeMs() == 0) {
             return WaitLimit.exceeded(screen, "the bulk " + verb);
         }
-        return isComplete ? 0 : 1;
+        return isComplete ? exitStatus(last) : 1;
+    }
+
+    void summarize(BulkOperation completed) {
+        screen.out()
+                .println(
+                        (dryRun ? "would " + verb + " " : verb + "d ")
+                                + Plural.of(completed.getChangedItems(), "item")
+                                + " of "
+                                + table);
+    }
+
+    int exitStatus(BulkOperation completed) {
+        return 0;
     }
 }

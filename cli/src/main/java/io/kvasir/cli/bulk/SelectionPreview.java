@@ -37,7 +37,7 @@ record SelectionPreview(
     private static final int SHOWN_ITEMS_MAX = 5;
     private static final int SHOWN_CHARS_MAX = 100;
 
-    void print(Screen screen) {
+    void printConditions(Screen screen) {
         PrintStream err = screen.escapingControls().err();
         if (!keys.isEmpty()) {
             err.println("key:    " + withValues(keys));
@@ -48,6 +48,11 @@ record SelectionPreview(
         if (!update.isEmpty()) {
             err.println("update: " + withValues(update));
         }
+    }
+
+    void print(Screen screen) {
+        printConditions(screen);
+        PrintStream err = screen.escapingControls().err();
         Sample.Content read = sample.content();
         if (read.failure().isPresent()) {
             err.println("the items cannot be shown: " + read.failure().get());

@@ -1,6 +1,7 @@
 package io.kvasir.cli.table;
 
 import io.kvasir.cli.backup.RecoveryCommand;
+import io.kvasir.cli.bulk.RewindCommand;
 import io.kvasir.cli.option.Confirmation;
 import io.kvasir.cli.option.Connection;
 import io.kvasir.cli.option.Output;
@@ -35,9 +36,10 @@ import picocli.CommandLine.Parameters;
         name = "table",
         description =
                 "Manage tables: create, describe, list, count, update, ttl, stream,"
-                        + " recovery, replica, autoscale, hot-keys, truncate, delete.",
+                        + " recovery, rewind, replica, autoscale, hot-keys, truncate, delete.",
         subcommands = {
             RecoveryCommand.class,
+            RewindCommand.class,
             ReplicaCommand.class,
             AutoscaleCommand.class,
             HotKeysCommand.class,

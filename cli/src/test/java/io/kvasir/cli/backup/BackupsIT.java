@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.kvasir.client.Backups;
+import io.kvasir.client.BulkDelete;
 import io.kvasir.client.DeleteItem;
+import io.kvasir.client.Expression;
 import io.kvasir.client.KvasirClient;
 import io.kvasir.client.KvasirException;
 import io.kvasir.client.PutItem;
+import io.kvasir.client.Query;
+import io.kvasir.client.Rewind;
 import io.kvasir.client.Scan;
 import io.kvasir.client.TableIndex;
 import io.kvasir.client.TransactWrite;
@@ -24,12 +28,14 @@ import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.table.TableChange;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.v1.Backup;
+import io.kvasir.proto.v1.BulkOperation;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.ItemDifference;
 import io.kvasir.proto.v1.ListRecoverableTablesRequest;
 import io.kvasir.proto.v1.RestoreItemsRequest;
 import io.kvasir.proto.v1.RestoreItemsResponse;
 import io.kvasir.proto.v1.RestoreSource;
+import io.kvasir.proto.v1.RewindReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -303,6 +309,112 @@ class BackupsIT {
     }
 
     @Test
+    void rewindsOneTenantAndUndoesThat() {
+        createWithRecovery("Tenants", TableIndex.global("global", "n", KeyType.N));
+        client.updateExpiry("Tenants", Optional.of("until"));
+        List<Item> good =
+                List.of(
+                        item("changed", "", 1),
+                        item("deleted", "", 1),
+                        item("joined", "", 2),
+                        item("other", "", 2));
+        good.forEach(item -> put("Tenants", item));
+        put(
+                "Tenants",
+                item("expired", "", 1)
+                        .with("until", AttributeValue.of(Instant.now().getEpochSecond() - 60)));
+        Instant time = present("Tenants");
+        List<Item> bad =
+                List.of(
+                        item("changed", "", 3),
+                        item("joined", "", 1),
+                        item("other", "", 3),
+                        item("added", "", 1),
+                        item("again", "", 1));
+        bad.forEach(item -> put("Tenants", item));
+        Stream.of("deleted", "expired")
+                .forEach(id -> client.delete(DeleteItem.from("Tenants", key(id, ""))));
+        Rewind rewind =
+                Rewind.matching("Tenants", Expression.equalTo("n", AttributeValue.of(1))).to(time);
+
+        RewindReport planned = ended(client.bulk().rewind(rewind.dryRun())).getRewind();
+        assertThat(
+                        List.of(
+                                planned.getRevertedItems(),
+                                planned.getRecreatedItems(),
+                                planned.getDeletedItems()))
+                .containsExactly(2L, 1L, 2L);
+        assertThat(items("Tenants")).containsExactlyInAnyOrderElementsOf(bad);
+
+        BulkOperation done = ended(client.bulk().rewind(rewind.token("once")));
+        assertThat(done.getRewind()).isEqualTo(planned);
+        assertThat(client.bulk().rewind(rewind.token("once")).getId()).isEqualTo(done.getId());
+        assertThat(client.bulk().list()).allMatch(each -> each.getRewind().getExamplesCount() == 0);
+        assertThat(items("Tenants"))
+                .containsExactlyInAnyOrder(good.get(0), good.get(1), good.get(2), bad.get(2));
+        assertThat(client.pages(Scan.of("Tenants").index("global").strong()).items()).hasSize(4);
+
+        put("Tenants", item("joined", "", 2));
+        put("Tenants", item("again", "", 5));
+        client.delete(DeleteItem.from("Tenants", key("again", "")));
+        BulkOperation undone = ended(client.bulk().undoRewind("Tenants", done.getId()));
+        assertThat(undone.getRewind().getSkippedKeysList())
+                .map(ItemCodec::fromWire)
+                .containsExactlyInAnyOrder(key("joined", ""), key("again", ""));
+        assertThat(items("Tenants"))
+                .containsExactlyInAnyOrder(bad.get(0), good.get(2), bad.get(2), bad.get(3));
+        assertRejected(
+                ErrorCode.INVALID_ARGUMENT,
+                () -> client.bulk().undoRewind("Tenants", undone.getId()));
+    }
+
+    @Test
+    void rewindLeavesLaterWritesAloneAndIsUndoneAfterItsCancellation() {
+        client.createTable("Paced", KEYS);
+        List<Item> good =
+                IntStream.range(0, 60).mapToObj(i -> item("a", "%02d".formatted(i), 1)).toList();
+        good.forEach(item -> put("Paced", item));
+        String backup = backups.await(backups.create("Paced").getFirst().getId()).getId();
+        ended(client.bulk().delete(BulkDelete.allItems("Paced")));
+        Rewind rewind = Rewind.of(Query.of("Paced", "id", AttributeValue.of("a"))).toBackup(backup);
+        assertThat(ended(client.bulk().rewind(rewind.dryRun())).getChangedItems())
+                .isEqualTo(good.size());
+
+        BulkOperation slow = client.bulk().rewind(rewind.maxWriteUnits(2));
+        await().atMost(TIMEOUT)
+                .until(() -> client.bulk().describe(slow.getId()).getChangedItems() > 0);
+        assertRejected(ErrorCode.BACKUP_IN_USE, () -> backups.delete(backup));
+        assertRejected(ErrorCode.TABLE_IN_USE, () -> client.deleteTable("Paced"));
+        assertRejected(
+                ErrorCode.PRECONDITION_FAILED,
+                () -> client.bulk().undoRewind("Paced", slow.getId()));
+        client.bulk().cancel(slow.getId());
+        BulkOperation cancelled =
+                await().atMost(TIMEOUT)
+                        .until(
+                                () -> client.bulk().describe(slow.getId()),
+                                each -> each.getEndTimeMs() > 0);
+        assertThat(cancelled.getState()).isEqualTo(BulkOperation.State.CANCELLED);
+        assertThat(cancelled.getSkippedItems()).isZero();
+        assertThat(items("Paced")).isEqualTo(good.subList(0, (int) cancelled.getChangedItems()));
+        ended(client.bulk().undoRewind("Paced", slow.getId()));
+        assertThat(items("Paced")).isEmpty();
+        backups.delete(cancelled.getRewind().getBackupId());
+        assertRejected(
+                ErrorCode.PRECONDITION_FAILED,
+                () -> client.bulk().undoRewind("Paced", slow.getId()));
+
+        BulkOperation started = client.bulk().rewind(rewind.maxWriteUnits(50));
+        client.delete(DeleteItem.from("Paced", key("a", "58")));
+        put("Paced", item("a", "59", 2));
+        ended(started);
+        assertThat(items("Paced"))
+                .hasSize(59)
+                .startsWith(good.subList(0, 58).toArray(Item[]::new))
+                .endsWith(item("a", "59", 2));
+    }
+
+    @Test
     void rejectsCorruptObjectByNameAndDeletesTheBackup() throws IOException {
         client.createTable("Notes", KEYS);
         put("Notes", item("a", "1", 1));
@@ -333,6 +445,23 @@ class BackupsIT {
         backups.delete(id);
         assertRejected(ErrorCode.BACKUP_NOT_FOUND, () -> backups.describe(id));
         await().atMost(TIMEOUT).until(() -> Files.notExists(object));
+    }
+
+    private static BulkOperation ended(BulkOperation started) {
+        return client.bulk().await(started.getId());
+    }
+
+    private static List<Item> items(String table) {
+        return client.pages(Scan.of(table).strong()).items().toList();
+    }
+
+    /// Returns a time after all writes so far, and before all later ones.
+    private static Instant present(String table) {
+        var request =
+                RestoreItemsRequest.newBuilder()
+                        .setTable(table)
+                        .addKeys(ItemCodec.toWire(key("any", "")));
+        return Instant.ofEpochMilli(backups.restoreItems(request.build()).getTimeMs());
     }
 
     private static void transfer(AtomicBoolean isDone) {

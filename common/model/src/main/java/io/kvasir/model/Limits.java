@@ -68,5 +68,8 @@ public final class Limits {
     /// The maximum number of included attributes across all indexes of a table.
     public static final int INDEXES_ATTRIBUTES_MAX = 100;
 
+    /// A TTL value that is further in the past is not taken for an expiry time.
+    public static final long TTL_PAST_SECONDS_MAX = 5 * 365 * 24 * 3600L;
+
     private Limits() {}
 }

@@ -25,7 +25,7 @@ const ENDED = [
   ['Ended', (each) => `${span(each.now - each.endedAt)} ago`],
 ];
 const BULK = [
-  ['Job', (job) => [h('strong', {}, words(job.kind), job.dryRun && ', dry run'), h('code', { class: 'value quiet' }, job.id)]],
+  ['Job', (job) => [h('strong', {}, words(job.kind), job.dryRun && ', dry run'), h('code', { class: 'value quiet' }, job.id), job.rewind && rewindDetails(job)]],
   ['Table', (job) => h('p', {}, link(`#/tables/${job.table}`, job.table))],
   ['State', (job) => [pill(job.state), isRunning(job) && h('div', {}, progress(job)), quiet(job.error || job.firstFailure)]],
   ['Started', (job) => [moment(job.startTimeMs), quiet(isRunning(job) ? `${span(Date.now() - job.startTimeMs)} ago` : `took ${span(job.endTimeMs - job.startTimeMs)}`)]],
@@ -35,6 +35,15 @@ const BULK = [
   figure('Failed', (job) => job.failedItems, count),
 ];
 const isRunning = (job) => Number(job.endTimeMs) === 0;
+
+function rewindDetails({ rewind, ...job }) {
+  const canUndo = job.kind === 'REWIND' && !job.dryRun && !isRunning(job) && Number(job.changedItems) > 0;
+  return [
+    quiet(rewind.undoes ? `of ${rewind.undoes}` : `to ${moment(rewind.timeMs)}`),
+    quiet(`${count(rewind.revertedItems)} reverted, ${count(rewind.recreatedItems)} put back, ${count(rewind.deletedItems)} deleted`),
+    canUndo && h('p', { class: 'quiet' }, 'Undo: ', h('code', {}, `kvasir table rewind ${job.table} --undo ${job.id}`)),
+  ];
+}
 
 function duration({ begunAt, endedAt, now, inherited }) {
   return `${inherited ? '≥ ' : ''}${span((endedAt ?? now) - begunAt)}`;

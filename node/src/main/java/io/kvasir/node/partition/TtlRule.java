@@ -1,10 +1,10 @@
 package io.kvasir.node.partition;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.Limits;
 import io.kvasir.model.item.Decimal;
 import io.kvasir.proto.AttributeFinder;
 import java.math.RoundingMode;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -16,8 +16,6 @@ import java.util.OptionalLong;
 /// @param walk the global key at which the backfill of the expiry index resumes; empty if it is
 ///   complete
 public record TtlRule(Bytes attribute, long since, boolean returnsExpired, Optional<Bytes> walk) {
-    /// A value further in the past is assumed not to be an expiry time.
-    static final long PAST_SECONDS_MAX = Duration.ofDays(5 * 365).toSeconds();
 
     /// Creates a rule that is used only to filter reads.
     public static TtlRule by(String attribute) {
@@ -30,7 +28,7 @@ public record TtlRule(Bytes attribute, long since, boolean returnsExpired, Optio
     public OptionalLong expiresAt(Bytes attributes, long nowSeconds) {
         Optional<Decimal> number = AttributeFinder.number(attributes, attribute);
         if (number.isEmpty()
-                || number.get().compareTo(Decimal.of(nowSeconds - PAST_SECONDS_MAX)) < 0
+                || number.get().compareTo(Decimal.of(nowSeconds - Limits.TTL_PAST_SECONDS_MAX)) < 0
                 || number.get().compareTo(Decimal.of(TtlSweep.SECONDS_MAX)) > 0) {
             return OptionalLong.empty();
         }

@@ -89,6 +89,8 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
     public void requireTable(BulkState job, Table table) {
         if (job.hasPut()) {
             guard.check(on(PUT, table).optimistic(), Optional.of(table));
+        } else if (job.hasRewind()) {
+            new RewindAccess(guard).requireOn(table, job.getRewind().getRequest().getDryRun());
         } else {
             requireSelected(SelectingRequest.of(job), table);
         }

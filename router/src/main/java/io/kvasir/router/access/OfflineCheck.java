@@ -103,6 +103,9 @@ public record OfflineCheck(
             case "BulkUpdateItems" ->
                     throw new InvalidArgumentException(
                             "only a Deny of BulkUpdateItems has an effect; name UpdateItem");
+            case "RewindTable" ->
+                    throw new InvalidArgumentException(
+                            "only a Deny of RewindTable has an effect; name PutItem or DeleteItem");
             case "ListTables" -> Resource.TABLES;
             case "ListBackups",
                     "ListExports",

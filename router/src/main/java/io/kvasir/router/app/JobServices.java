@@ -15,9 +15,11 @@ import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.TableJobStore;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.MountedDirectory;
+import io.kvasir.jobs.backup.Rewinds;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.bulk.BulkRights;
+import io.kvasir.jobs.bulk.RewindJobs;
 import io.kvasir.jobs.schedule.Schedule;
 import io.kvasir.jobs.transfer.Transfers;
 import io.kvasir.model.error.InvalidArgumentException;
@@ -78,6 +80,7 @@ final class JobServices {
     private final Backups backups;
     private final Transfers transfers;
     private final BulkJobs bulk;
+    private final RewindJobs rewinds;
     private final JobRunner runner;
     private final Set<String> measured = new HashSet<>();
     private final MultiRegion regions;
@@ -129,6 +132,7 @@ final class JobServices {
                 new BulkJobs(
                         BulkContext.of(
                                 core, jobs, cache.dataWithExpired(), cache.data(), archives));
+        rewinds = new RewindJobs(bulk, backups);
         tables = core.tables();
         region = config.dynamodb().region();
         strong = new StrongTables(core);
@@ -220,6 +224,7 @@ final class JobServices {
                     runner,
                     (owner, archive, key) ->
                             rights(owner).requireObject("GetObject", archive, key));
+            runner.register(Rewinds.KIND, Integer.MAX_VALUE, rewinds.handler(this::rights));
             Set<String> onArchives = Set.copyOf(Sets.difference(runner.kinds(), others));
             runner.takeOnly(job -> !onArchives.contains(job.kind()) || backups.allows(job));
             measureJobs();
@@ -285,7 +290,7 @@ final class JobServices {
         return Stream.of(
                 new BackupsService(backups, dispatcher, encryption::requireForGrpc),
                 new BackupAdminService(setupEditor, confirmation, backups, dispatcher),
-                new BulkOperationsService(bulk, dispatcher),
+                new BulkOperationsService(bulk, rewinds, dispatcher),
                 new RegionsService(regions.tables(), strong, tables, region, dispatcher),
                 regions.service(operations::handleForwarded));
     }

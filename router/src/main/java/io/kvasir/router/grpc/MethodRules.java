@@ -36,10 +36,12 @@ import io.kvasir.proto.v1.RestoreSource;
 import io.kvasir.proto.v1.SettleChangesRequest;
 import io.kvasir.proto.v1.StartBulkDeleteRequest;
 import io.kvasir.proto.v1.StartBulkUpdateRequest;
+import io.kvasir.proto.v1.StartRewindRequest;
 import io.kvasir.proto.v1.TablesGrpc;
 import io.kvasir.proto.v1.Tag;
 import io.kvasir.proto.v1.TakeChangesRequest;
 import io.kvasir.proto.v1.ThroughputChange;
+import io.kvasir.proto.v1.UndoRewindRequest;
 import io.kvasir.proto.v1.UpdateRecoveryRequest;
 import io.kvasir.proto.v1.UpdateTableRequest;
 import io.kvasir.router.access.BulkAccess;
@@ -48,6 +50,7 @@ import io.kvasir.router.access.Permission;
 import io.kvasir.router.access.ReplicaAccess;
 import io.kvasir.router.access.RequestGuard;
 import io.kvasir.router.access.Resource;
+import io.kvasir.router.access.RewindAccess;
 import io.kvasir.router.load.LoadQuery;
 import io.kvasir.routing.wire.DataMethods;
 import io.kvasir.streams.group.GroupName;
@@ -300,6 +303,19 @@ final class MethodRules {
                         _ -> List.of(),
                         (request, guard) ->
                                 new BulkAccess(guard).requireStart(SelectingRequest.of(request))));
+        rules.put(
+                BulkOperationsGrpc.getStartRewindMethod().getFullMethodName(),
+                new Rule<StartRewindRequest>(
+                        Check.ONCE_AND_ITEMS,
+                        _ -> List.of(),
+                        (request, guard) -> new RewindAccess(guard).requireStart(request)));
+        rules.put(
+                BulkOperationsGrpc.getUndoRewindMethod().getFullMethodName(),
+                new Rule<UndoRewindRequest>(
+                        Check.ONCE_AND_ITEMS,
+                        _ -> List.of(),
+                        (request, guard) ->
+                                new RewindAccess(guard).requireOn(request.getTable(), false)));
         add(
                 BulkOperationsGrpc.getDescribeBulkOperationMethod(),
                 Check.ONCE_AND_ITEMS,

@@ -20,6 +20,7 @@ import io.kvasir.proto.v1.Partition;
 import io.kvasir.testkit.cluster.FakeCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -62,7 +63,19 @@ class IndirectAccessTest {
                     TableSettings.DEFAULT.withResourcePolicy(
                             Optional.of(new ResourcePolicy(POLICY, "1"))));
 
+    private static final List<String> REWIND_ACTIONS =
+            List.of(
+                    "dynamodb:PutItem",
+                    "dynamodb:DeleteItem",
+                    "dynamodb:Scan",
+                    "kvasir:BulkDeleteItems",
+                    "kvasir:RewindTable");
+
     private static SecuredRouter router;
+
+    private static String without(String action) {
+        return "no-" + action.replace(':', '-');
+    }
 
     private static String statement(String effect, String action, String resource) {
         return "{'Effect':'%s','Action':'%s','Resource':'%s'}".formatted(effect, action, resource);
@@ -81,6 +94,22 @@ class IndirectAccessTest {
                         TABLE,
                         ImmutableMap.<String, String>builder()
                                 .put("wide-link", EVERYTHING)
+                                .putAll(
+                                        REWIND_ACTIONS.stream()
+                                                .map(action ->
+                                                        Map.entry(
+                                                                without(action),
+                                                                EVERYTHING
+                                                                        + ","
+                                                                        + statement(
+                                                                                "Deny", action,
+                                                                                THINGS)))
+                                                .toList())
+                                .put(
+                                        "tenant",
+                                        EVERYTHING.replace(
+                                                "}",
+                                                ",'Condition':{'ForAllValues:StringEquals':{'dynamodb:LeadingKeys':'a'}}}"))
                                 .put(
                                         "reading-link",
                                         LINK + "," + statement("Allow", "dynamodb:Scan", "*"))
@@ -147,6 +176,7 @@ class IndirectAccessTest {
         "ListChanged, @T, true",
         "CheckReplicas, @T, true",
         "RestoreItems, @T, true",
+        "StartRewind, @T source{time_ms:1} all_items:true dry_run:true, true",
         "RegionLink/Scan, route{@T}, false",
         "ReadLog, route{@T}, false"
     })
@@ -154,6 +184,17 @@ class IndirectAccessTest {
         assertThat(call(router.as("writer"), method, request)).doesNotContain(DENIED);
         assertThat(call(router.as("denied"), method, request)).contains(DENIED);
         assertThat(call(router.as("banned"), method, request).contains(DENIED)).isEqualTo(byTable);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"StartRewind, @T source{time_ms:1} all_items:true", "UndoRewind, @T id:'1'"})
+    void rewindNeedsEachOfItsActionsOnAllItems(String method, String request) {
+        assertThat(call(router.as("writer"), method, request)).doesNotContain(DENIED);
+        assertThat(call(router.as("tenant"), method, request)).contains(DENIED);
+        assertThat(REWIND_ACTIONS)
+                .allSatisfy(action ->
+                        assertThat(call(router.as(without(action)), method, request))
+                                .contains(DENIED));
     }
 
     @Test

@@ -151,6 +151,8 @@ class SecuredRouterTest {
             StartBulkDelete | dynamodb:DeleteItem | things | @T all_items:true
             StartBulkDelete | dynamodb:Scan | things | @T all_items:true dry_run:true
             StartBulkUpdate | dynamodb:UpdateItem | things | @T all_items:true update_expression:'REMOVE absent'
+            StartRewind | dynamodb:RestoreTableToPointInTime | copy | table:'copy' source{time_ms:1} all_items:true
+            UndoRewind | dynamodb:PutItem | absent | table:'absent' id:'1'
             DescribeBulkOperation | dynamodb:DescribeBulkOperation | | id:'1'
             CancelBulkOperation | dynamodb:CancelBulkOperation | | id:'1'
             ListBulkOperations | dynamodb:ListBulkOperations | |

@@ -47,7 +47,7 @@ public final class Actions {
             ChangeNode DescribeCluster ListHotKeys ListOperations MergePartitions MovePartition
             GetDiagnostics RecoverCluster RecoverPartitions ScrubPartitions SetLeaderZone
             FinalizeUpgrade ChangeControlPlane RaiseReplicationFactor BulkDeleteItems BulkUpdateItems
-            GetUsers PutUsers ListSettings ChangeSettings
+            GetUsers PutUsers ListSettings ChangeSettings RewindTable
             RemoveMachine CreateJoinToken RevokeJoinTokens SetSharedNames RotateAuthority
             RecoverResourcePolicy SplitPartition TransferLeader ViewConsole WatchMap Replicate ManageReplica
 """;
@@ -65,7 +65,7 @@ public final class Actions {
     private static final List<String> KVASIR_ON_TABLES =
             of(
                             "kvasir:",
-                            "BulkDeleteItems BulkUpdateItems ListHotKeys ManageReplica RecoverResourcePolicy Replicate ViewConsole")
+                            "BulkDeleteItems BulkUpdateItems ListHotKeys ManageReplica RecoverResourcePolicy Replicate RewindTable ViewConsole")
                     .toList();
 
     private static final List<String> OF_SEVERAL_REQUESTS =

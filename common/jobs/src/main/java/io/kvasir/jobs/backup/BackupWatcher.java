@@ -5,6 +5,7 @@ import io.grpc.Deadline;
 import io.kvasir.archive.format.BackupCatalog;
 import io.kvasir.jobs.Job;
 import io.kvasir.model.table.Table;
+import io.kvasir.model.table.managed.ManagedState;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.map.ClusterMap;
@@ -96,19 +97,14 @@ final class BackupWatcher {
                                         RecoveryJob.KIND, table.id() + "/" + recovery.archive())));
     }
 
-    /// Releases the holds of routers that died before they started the backup, and replaces
-    /// recovery jobs that were lost with a partition.
+    /// Releases the holds of routers that died before they started the backup or rewind, and
+    /// replaces recovery jobs that were lost with a partition.
     void repairJobs() {
         Map<Job.Key, Job> jobs = context.jobs().upcoming();
         Set<String> withIdleTables = new TreeSet<>();
         for (Table table : maps.get().tables()) {
             for (String id : table.managed().backupHolds()) {
-                if (BackupCatalog.isId(id)
-                        && context.nowMs() - BackupCatalog.createdAtMs(id) > HOLD_TIMEOUT.toMillis()
-                        && context.jobs()
-                                .get(BackupJob.KIND, id)
-                                .filter(job -> job.status() == Job.Status.RUNNING)
-                                .isEmpty()) {
+                if (isAbandoned(id)) {
                     context.tables()
                             .releaseHold(
                                     ClusterCodec.toWire(table),
@@ -134,6 +130,21 @@ final class BackupWatcher {
                     });
         }
         withIdleTables.forEach(archive -> IdleRecoveryJob.start(context, archive));
+    }
+
+    private boolean isAbandoned(String hold) {
+        boolean isRewind = ManagedState.isRewindHold(hold);
+        String id = isRewind ? hold.substring(ManagedState.REWIND_HOLD.length()) : hold;
+        if (!BackupCatalog.isId(id)
+                || context.nowMs() - BackupCatalog.createdAtMs(id) <= HOLD_TIMEOUT.toMillis()) {
+            return false;
+        }
+        return isRewind
+                ? Rewinds.running(context.jobs()).noneMatch(state -> state.getHold().equals(hold))
+                : context.jobs()
+                        .get(BackupJob.KIND, id)
+                        .filter(job -> job.status() == Job.Status.RUNNING)
+                        .isEmpty();
     }
 
     /// Resumes the jobs of any kind that a wrong clock has postponed.

@@ -100,6 +100,7 @@ public final class Backups implements AutoCloseable {
     private final OnDemandBackups onDemand;
     private final RestorePoints points;
     private final RestoreJob restores;
+    private final Rewinds rewinds;
     private final ScheduleWatcher schedules;
     private final StateCopier copier;
     private final BackupThreads threads = new BackupThreads();
@@ -131,6 +132,7 @@ public final class Backups implements AutoCloseable {
         this.onDemand = new OnDemandBackups(context);
         this.points = new RestorePoints(context);
         this.restores = new RestoreJob(context, managed, points);
+        this.rewinds = new Rewinds(context);
         this.schedules = new ScheduleWatcher(context, () -> schedule, this::userTables);
         this.copier =
                 new StateCopier(
@@ -230,7 +232,7 @@ public final class Backups implements AutoCloseable {
         runner.register(
                 HistoryJob.KIND,
                 READERS_MAX,
-                new HistoryJob(context, () -> schedule, restores::isReading));
+                new HistoryJob(context, () -> schedule, this::isBeingRead));
         runner.register(ArchiveSeal.KIND, 1, lease -> open.seal(lease));
         CaptureJobs captures = new CaptureJobs(context);
         RangeRestore ranges = new RangeRestore(context);
@@ -350,12 +352,20 @@ public final class Backups implements AutoCloseable {
         return points;
     }
 
+    public Rewinds rewinds() {
+        return rewinds;
+    }
+
+    private boolean isBeingRead(String backupId) {
+        return restores.isReading(backupId) || rewinds.isReading(backupId);
+    }
+
     public RestorePoint resolve(RestoreSource source, Caller caller) {
         return read(caller, () -> points.resolve(source, caller.deadline()));
     }
 
     /// The store would reject a job's writes too, but the job would keep trying.
-    private void requireOwn(String archive) {
+    public void requireOwn(String archive) {
         if (open.isOriginal(archive)) {
             throw new RequestFailedException(ErrorCode.PRECONDITION_FAILED, PinsOnlyStore.REASON);
         }
@@ -450,10 +460,12 @@ public final class Backups implements AutoCloseable {
                             if (!request.getOfOtherCluster()) {
                                 onDemand.requireOwn(backup, open.predecessor());
                             }
-                            if (restores.isReading(backup.getId())) {
+                            if (isBeingRead(backup.getId())) {
                                 throw new RequestFailedException(
                                         ErrorCode.BACKUP_IN_USE,
-                                        "backup " + backup.getId() + " is being restored");
+                                        "backup "
+                                                + backup.getId()
+                                                + " is being restored, or a rewind needs it");
                             }
                             if (backup.getScheduled()) {
                                 HistoryJob.forget(context.jobs(), backup);
@@ -606,7 +618,8 @@ public final class Backups implements AutoCloseable {
         return threads.call(caller, ErrorCode.DEADLINE_EXCEEDED, work);
     }
 
-    private <T> T write(Caller caller, Callable<T> work) {
+    /// Like [#read], for work that changes something.
+    public <T> T write(Caller caller, Callable<T> work) {
         return threads.call(caller, ErrorCode.OUTCOME_UNKNOWN, work);
     }
 

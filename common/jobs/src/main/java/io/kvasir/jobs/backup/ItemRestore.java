@@ -2,6 +2,7 @@ package io.kvasir.jobs.backup;
 
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.PeekingIterator;
 import com.google.protobuf.ByteString;
 import io.kvasir.archive.format.Cursor;
@@ -51,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,9 @@ final class ItemRestore {
     private static final int KEYS_MAX = 100;
     private static final int ITEMS_MAX = 1000;
     private static final int BYTES_MAX = 3 << 20;
+
+    /// One at a time, the writes of a page would outlast the request if a commit takes 100 ms.
+    private static final int WRITES_IN_FLIGHT_MAX = 64;
 
     /// Keeps a condition within the limits of expressions.
     private static final int CONDITION_TERMS_MAX = 100;
@@ -77,19 +82,7 @@ final class ItemRestore {
 
     RestoreItemsResponse run(
             RestoreItemsRequest request, RestorePoints points, RestorePoint point) {
-        if (request.getKeysCount() == 0 || request.getKeysCount() > KEYS_MAX) {
-            throw new InvalidArgumentException(
-                    "keys has "
-                            + request.getKeysCount()
-                            + " elements; it must have 1 to "
-                            + KEYS_MAX);
-        }
-        if (!ClusterCodec.fromWire(point.getTable().getKeySchema()).equals(table.keySchema())) {
-            throw new InvalidArgumentException(
-                    "table "
-                            + table.name()
-                            + " has a different key schema than the source of the restore");
-        }
+        requireValid(request, point);
         ByteString after =
                 request.hasExclusiveStartKey()
                         ? archiveKey(
@@ -132,10 +125,28 @@ final class ItemRestore {
                         ItemCodec.toWire(ItemKeys.keyOf(table, globalKey(page.getLast().key()))));
             }
         }
-        page.stream()
-                .filter(change -> !change.isUnchanged())
-                .forEach(change -> response.addDifferences(difference(change, request.getApply())));
+        List<ItemChange> changed = page.stream().filter(change -> !change.isUnchanged()).toList();
+        for (List<ItemChange> wave : Lists.partition(changed, WRITES_IN_FLIGHT_MAX)) {
+            var sent = wave.stream().map(change -> difference(change, request.getApply())).toList();
+            sent.forEach(each -> response.addDifferences(DataPlane.await(each)));
+        }
         return response.setUnchanged(page.size() - response.getDifferencesCount()).build();
+    }
+
+    private void requireValid(RestoreItemsRequest request, RestorePoint point) {
+        if (request.getKeysCount() == 0 || request.getKeysCount() > KEYS_MAX) {
+            throw new InvalidArgumentException(
+                    "keys has "
+                            + request.getKeysCount()
+                            + " elements; it must have 1 to "
+                            + KEYS_MAX);
+        }
+        if (!ClusterCodec.fromWire(point.getTable().getKeySchema()).equals(table.keySchema())) {
+            throw new InvalidArgumentException(
+                    "table "
+                            + table.name()
+                            + " has a different key schema than the source of the restore");
+        }
     }
 
     private static List<ItemChange> page(PeekingIterator<ItemChange> rest) {
@@ -272,7 +283,8 @@ final class ItemRestore {
                 .build();
     }
 
-    private ItemDifference difference(ItemChange change, boolean apply) {
+    /// Starts the write, if there is to be one. The result never fails.
+    private CompletableFuture<ItemDifference> difference(ItemChange change, boolean apply) {
         Item key = ItemKeys.keyOf(table, globalKey(change.key()));
         Item now = change.newItem().map(ItemCodec::fromBytes).orElse(Item.EMPTY);
         Item then = change.oldItem().map(ItemCodec::fromBytes).orElse(Item.EMPTY);
@@ -285,36 +297,40 @@ final class ItemRestore {
             difference.setArchived(ItemCodec.toWire(then));
         }
         if (!apply) {
-            return difference.build();
+            return CompletableFuture.completedFuture(difference.build());
         }
-        try {
-            WriteOptions options = ifUnchanged(key, now, then);
-            WriteReply reply =
-                    DataPlane.await(
-                            then.isEmpty()
-                                    ? data.delete(
-                                            new DeleteItem(table.name(), key, options), caller)
-                                    : data.put(
-                                            new PutItem(
-                                                    table.name(), EncodedItem.of(then), options),
-                                            caller));
-            // No condition detects a new attribute, so the response shows what was really replaced.
-            reply.attributes()
-                    .ifPresent(replaced -> difference.setLive(ItemCodec.toWire(replaced.item())));
-            return difference.setOutcome(ItemDifference.Outcome.APPLIED).build();
-        } catch (RequestFailedException | InvalidArgumentException e) {
-            RequestFailure failure = Errors.of(e);
-            if (failure.code() == ErrorCode.CONDITION_FAILED) {
-                return difference.setOutcome(ItemDifference.Outcome.CONFLICT).build();
-            }
-            return difference
-                    .setError(failure.message())
-                    .setOutcome(
-                            failure.code().effect() == ErrorCode.Effect.UNKNOWN
-                                    ? ItemDifference.Outcome.UNKNOWN
-                                    : ItemDifference.Outcome.REJECTED)
-                    .build();
+        return CompletableFuture.completedFuture(ifUnchanged(key, now, then))
+                .thenCompose(options ->
+                        then.isEmpty()
+                                ? data.delete(new DeleteItem(table.name(), key, options), caller)
+                                : data.put(
+                                        new PutItem(table.name(), EncodedItem.of(then), options),
+                                        caller))
+                .handle((reply, thrown) ->
+                        thrown == null
+                                ? applied(difference, reply)
+                                : failed(difference, Errors.of(Errors.cause(thrown))));
+    }
+
+    private static ItemDifference applied(ItemDifference.Builder difference, WriteReply reply) {
+        // No condition detects a new attribute, so the response shows what was really replaced.
+        reply.attributes()
+                .ifPresent(replaced -> difference.setLive(ItemCodec.toWire(replaced.item())));
+        return difference.setOutcome(ItemDifference.Outcome.APPLIED).build();
+    }
+
+    private static ItemDifference failed(
+            ItemDifference.Builder difference, RequestFailure failure) {
+        if (failure.code() == ErrorCode.CONDITION_FAILED) {
+            return difference.setOutcome(ItemDifference.Outcome.CONFLICT).build();
         }
+        return difference
+                .setError(failure.message())
+                .setOutcome(
+                        failure.code().effect() == ErrorCode.Effect.UNKNOWN
+                                ? ItemDifference.Outcome.UNKNOWN
+                                : ItemDifference.Outcome.REJECTED)
+                .build();
     }
 
     private static WriteOptions ifUnchanged(Item key, Item now, Item then) {

@@ -136,7 +136,7 @@ record RangeCopier(BackupContext context, CaptureTarget target, Supplier<Deadlin
         return change.hasOldImage() ? Optional.of(change.getOldImage()) : Optional.empty();
     }
 
-    private static ArchiveRecord.Builder keyOf(ItemRecord item) {
+    static ArchiveRecord.Builder keyOf(ItemRecord item) {
         return ArchiveRecord.newBuilder().setKey(item.getKey().substring(GlobalKey.KEYSPACE_BYTES));
     }
 }

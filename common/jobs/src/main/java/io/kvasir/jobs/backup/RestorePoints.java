@@ -467,10 +467,7 @@ public final class RestorePoints {
 
     /// Rejects two points between which the changes of one table are not completely archived.
     public void checkContinuous(RestorePoint from, RestorePoint to) {
-        Timeline timeline = archive(to).timeline();
-        if (!from.getTable().getId().equals(to.getTable().getId())
-                || !from.getArchive().equals(to.getArchive())
-                || timeline.reach(from.getVersion()) < Math.min(timeline.end(), to.getVersion())) {
+        if (!isContinuous(from, to)) {
             throw new RequestFailedException(
                     ErrorCode.INVALID_RESTORE_TIME,
                     "recovery of table %s has a gap between %s and %s"
@@ -479,6 +476,20 @@ public final class RestorePoints {
                                     Versions.instant(from.getVersion()),
                                     Versions.instant(to.getVersion())));
         }
+    }
+
+    boolean isContinuous(RestorePoint from, RestorePoint to) {
+        Timeline timeline = archive(to).timeline();
+        return from.getTable().getId().equals(to.getTable().getId())
+                && from.getArchive().equals(to.getArchive())
+                && timeline.reach(from.getVersion()) >= Math.min(timeline.end(), to.getVersion());
+    }
+
+    /// Returns the last change of each key after `from` and up to `to`, in key order.
+    Cursor<ArchiveRecord> lastChanges(RestorePoint from, RestorePoint to, KeySelection keys) {
+        LongFunction<Cursor<ArchiveRecord>> reader =
+                until -> archive(to).lastChanges(Math.min(from.getVersion(), until), until, keys);
+        return pinned(from, () -> open(to, reader));
     }
 
     /// Returns the net changes after `from` and up to `to`, in key order.

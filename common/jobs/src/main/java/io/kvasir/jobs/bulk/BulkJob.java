@@ -15,7 +15,22 @@ public record BulkJob(Job job, BulkState state) {
         return TransferRecords.publicId(job);
     }
 
+    /// Has no keys of items.
     public BulkOperation description() {
+        BulkOperation.Builder description = descriptionWithKeys().toBuilder();
+        if (description.hasRewind()) {
+            description.getRewindBuilder().clearExamples().clearSkippedKeys();
+        }
+        return description.build();
+    }
+
+    public BulkOperation descriptionWithKeys() {
+        return state.hasRewind()
+                ? progress().toBuilder().setRewind(state.getRewind().getReport()).build()
+                : progress();
+    }
+
+    private BulkOperation progress() {
         boolean isComplete = job.status() == Job.Status.SUCCEEDED;
         return BulkOperation.newBuilder()
                 .setId(id())
@@ -42,6 +57,10 @@ public record BulkJob(Job job, BulkState state) {
             case PUT -> BulkOperation.Kind.PUT;
             case UPDATE -> BulkOperation.Kind.UPDATE;
             case DELETE -> BulkOperation.Kind.DELETE;
+            case REWIND ->
+                    RewindPlan.isUndo(state.getRewind())
+                            ? BulkOperation.Kind.UNDO_REWIND
+                            : BulkOperation.Kind.REWIND;
             case REQUEST_NOT_SET -> BulkOperation.Kind.KIND_UNSPECIFIED;
         };
     }

@@ -5,6 +5,7 @@ import io.kvasir.archive.interchange.BulkLayout;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
+import io.kvasir.jobs.backup.Rewinds;
 import io.kvasir.jobs.transfer.TransferRecords;
 import io.kvasir.model.cluster.Level;
 import io.kvasir.model.error.ErrorCode;
@@ -18,6 +19,7 @@ import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.BulkPutPosition;
 import io.kvasir.proto.internal.v1.BulkPutRequest;
 import io.kvasir.proto.internal.v1.BulkState;
+import io.kvasir.proto.internal.v1.RewindState;
 import io.kvasir.proto.v1.BulkOperation;
 import io.kvasir.proto.v1.StartBulkDeleteRequest;
 import io.kvasir.proto.v1.StartBulkUpdateRequest;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,6 +46,9 @@ public final class BulkJobs {
 
     /// The kinds of jobs that [#handler] runs.
     public static final List<String> KINDS = List.of(KIND, LEVEL_12_KIND);
+
+    /// Rewinds have a handler of their own.
+    private static final List<String> ALL_KINDS = List.of(KIND, LEVEL_12_KIND, Rewinds.KIND);
 
     /// The jobs that have requests in flight at a time in one router.
     private static final int SENDING_MAX = 4;
@@ -66,7 +72,11 @@ public final class BulkJobs {
 
     public BulkJobs(BulkContext context) {
         this.context = context;
-        this.records = new TransferRecords(context.jobs(), KINDS, KEPT_MAX);
+        this.records = new TransferRecords(context.jobs(), ALL_KINDS, KEPT_MAX);
+    }
+
+    BulkContext context() {
+        return context;
     }
 
     /// Returns the handler, which limits its own concurrency, so that a waiting job can still be
@@ -101,6 +111,7 @@ public final class BulkJobs {
         return start(
                 state.setTable(request.getTable()).setOwner(owner),
                 request.getClientToken(),
+                (_, _) -> {},
                 caller);
     }
 
@@ -121,7 +132,7 @@ public final class BulkJobs {
     }
 
     /// A newer client's field could narrow the selection.
-    private static void requireKnownFields(Message request) {
+    static void requireKnownFields(Message request) {
         if (!request.getUnknownFields().asMap().isEmpty()) {
             throw new InvalidArgumentException(
                     "this router does not know the request's fields "
@@ -130,6 +141,14 @@ public final class BulkJobs {
     }
 
     private BulkJob startSelecting(BulkState.Builder state, String token, Caller caller) {
+        return startSelecting(state, token, (_, _) -> {}, caller);
+    }
+
+    private BulkJob startSelecting(
+            BulkState.Builder state,
+            String token,
+            BiConsumer<Table, BulkState.Builder> prepare,
+            Caller caller) {
         SelectingRequest request = SelectingRequest.of(state);
         if (request.maxUnits() < 0) {
             throw new InvalidArgumentException(
@@ -145,14 +164,20 @@ public final class BulkJobs {
         return start(
                 state.setTable(request.table()),
                 token.isEmpty() ? UUID.randomUUID().toString() : token,
+                prepare,
                 caller);
     }
 
-    private BulkJob start(BulkState.Builder state, String token, Caller caller) {
+    private BulkJob start(
+            BulkState.Builder state,
+            String token,
+            BiConsumer<Table, BulkState.Builder> prepare,
+            Caller caller) {
         int bytes =
                 state.getPut().getSerializedSize()
                         + state.getUpdate().getSerializedSize()
-                        + state.getDelete().getSerializedSize();
+                        + state.getDelete().getSerializedSize()
+                        + state.getRewind().getSerializedSize();
         if (bytes > REQUEST_BYTES_MAX) {
             throw new InvalidArgumentException(
                     "the parameters take " + bytes + " bytes; the limit is " + REQUEST_BYTES_MAX);
@@ -161,7 +186,10 @@ public final class BulkJobs {
             throw new InvalidArgumentException(
                     "a bulk operation cannot change the system table " + state.getTable());
         }
-        String kind = SelectingRequest.of(state).needsLevel12() ? LEVEL_12_KIND : KIND;
+        String kind =
+                state.hasRewind()
+                        ? Rewinds.KIND
+                        : SelectingRequest.of(state).needsLevel12() ? LEVEL_12_KIND : KIND;
         return new BulkJob(
                 records.start(
                         state.getOwner().getName() + "\n" + token,
@@ -169,12 +197,14 @@ public final class BulkJobs {
                             BulkState known = job.state(BulkState.parser());
                             return known.getPut().equals(state.getPut())
                                     && known.getUpdate().equals(state.getUpdate())
-                                    && known.getDelete().equals(state.getDelete());
+                                    && known.getDelete().equals(state.getDelete())
+                                    && RewindJobs.isSame(known.getRewind(), state.getRewind());
                         },
-                        _ -> new TransferRecords.New(kind, bound(state, caller))));
+                        _ -> new TransferRecords.New(kind, bound(state, prepare, caller))));
     }
 
-    private BulkState bound(BulkState.Builder state, Caller caller) {
+    private BulkState bound(
+            BulkState.Builder state, BiConsumer<Table, BulkState.Builder> prepare, Caller caller) {
         Table table =
                 DataPlane.await(context.tables().current(new TableName(state.getTable()), caller));
         if (table.state() != Table.State.ACTIVE && table.state() != Table.State.UPDATING) {
@@ -185,6 +215,7 @@ public final class BulkJobs {
             var _ = new BulkSelection(SelectingRequest.of(state), table);
             requireRoomForSelection(state.getOwner().getName());
         }
+        prepare.accept(table, state);
         return state.setTableId(table.id()).build();
     }
 
@@ -202,8 +233,18 @@ public final class BulkJobs {
             throw new RequestFailedException(
                     ErrorCode.LIMIT_EXCEEDED,
                     SELECTIONS_PER_OWNER_MAX
-                            + " bulk deletes and updates of this caller are in progress, which is the limit");
+                            + " bulk deletes, updates and rewinds of this caller are in progress, which is the limit");
         }
+    }
+
+    /// @param prepare completes the state, if the request is new and valid
+    BulkJob startRewind(
+            BulkState.Builder state, Caller caller, Function<Table, RewindState> prepare) {
+        return startSelecting(
+                state,
+                state.getRewind().getRequest().getClientRequestToken(),
+                (table, bound) -> bound.setRewind(prepare.apply(table)),
+                caller);
     }
 
     public Optional<BulkJob> find(String id) {
@@ -246,7 +287,7 @@ public final class BulkJobs {
 
     /// The table of a bulk operation; empty for a job of another kind.
     public static Optional<String> tableOf(Job job) {
-        return KINDS.contains(job.kind())
+        return ALL_KINDS.contains(job.kind())
                 ? Optional.of(job.state(BulkState.parser()).getTable())
                 : Optional.empty();
     }

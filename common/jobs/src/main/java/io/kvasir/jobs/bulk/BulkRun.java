@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -92,10 +93,18 @@ final class BulkRun {
     }
 
     JobResult run() throws IOException, InterruptedException {
+        return run((state, paced) ->
+                state.hasPut()
+                        ? new PutBatches(state, paced, objects(), rights)
+                        : new SelectedBatches(state, paced));
+    }
+
+    JobResult run(BiFunction<BulkState.Builder, PacedRequests, BatchSource> sources)
+            throws IOException, InterruptedException {
         if (!settled.hasOutcome()) {
             String outcome;
             try {
-                outcome = writeBatches();
+                outcome = writeBatches(sources);
             } catch (IOException
                     | BulkFailure
                     | RequestFailedException
@@ -122,13 +131,11 @@ final class BulkRun {
                 : JobResult.failed(settled.getOutcome());
     }
 
-    private String writeBatches() throws IOException, InterruptedException {
+    private String writeBatches(BiFunction<BulkState.Builder, PacedRequests, BatchSource> sources)
+            throws IOException, InterruptedException {
         BulkState.Builder state = settled.toBuilder();
         int limit = Math.min(BATCH_ITEMS_FIRST, requests.waveWritesMax());
-        try (BatchSource source =
-                state.hasPut()
-                        ? new PutBatches(state, requests, objects(), rights)
-                        : new SelectedBatches(state, requests)) {
+        try (BatchSource source = sources.apply(state, requests)) {
             while (state.getPending() > 0 || !(state.getCancelled() || source.isExhausted())) {
                 pauseForReads();
                 long start = context.nanos().getAsLong();

@@ -85,9 +85,7 @@ public final class BulkSelection {
         }
         if (request.allItems() != given.isEmpty()) {
             throw new InvalidArgumentException(
-                    "a bulk "
-                            + (request.update().isPresent() ? "update" : "delete")
-                            + " needs key_condition_expression, filter_expression, both, or all_items alone");
+                    "the request needs key_condition_expression, filter_expression, both, or all_items alone");
         }
         if (request.update().filter(String::isBlank).isPresent()) {
             throw new InvalidArgumentException("update_expression must not be empty");

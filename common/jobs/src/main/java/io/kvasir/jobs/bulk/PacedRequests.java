@@ -103,6 +103,13 @@ final class PacedRequests {
         };
     }
 
+    /// Waits until a wave that the caller sends itself is within the rate.
+    void awaitUnits(long units) throws InterruptedException {
+        context.sleeper()
+                .sleep(Duration.ofNanos(Math.max(0, nextWaveNanos - context.nanos().getAsLong())));
+        nextWaveNanos = context.nanos().getAsLong() + (long) (units * 1e9 / unitsPerSecond);
+    }
+
     /// @param wave writes of different items, each safe to repeat
     List<Outcome<WriteReply>> write(List<? extends DataRequest<WriteReply>> wave)
             throws InterruptedException {

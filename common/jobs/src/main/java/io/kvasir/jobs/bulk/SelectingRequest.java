@@ -4,6 +4,7 @@ import io.kvasir.proto.internal.v1.BulkStateOrBuilder;
 import io.kvasir.proto.v1.AttributeValue;
 import io.kvasir.proto.v1.StartBulkDeleteRequest;
 import io.kvasir.proto.v1.StartBulkUpdateRequest;
+import io.kvasir.proto.v1.StartRewindRequest;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,6 +38,20 @@ public record SelectingRequest(
                 wire.getMaxWriteUnits());
     }
 
+    static SelectingRequest of(StartRewindRequest wire) {
+        return new SelectingRequest(
+                wire.getTable(),
+                Optional.empty(),
+                given(wire.hasKeyConditionExpression(), wire.getKeyConditionExpression()),
+                given(wire.hasFilterExpression(), wire.getFilterExpression()),
+                wire.getAllItems(),
+                Optional.empty(),
+                wire.getExpressionAttributeNamesMap(),
+                wire.getExpressionAttributeValuesMap(),
+                wire.getDryRun(),
+                wire.getMaxWriteUnits());
+    }
+
     public static SelectingRequest of(StartBulkUpdateRequest wire) {
         return new SelectingRequest(
                 wire.getTable(),
@@ -53,6 +68,9 @@ public record SelectingRequest(
 
     /// @param job for a put, the result selects nothing
     public static SelectingRequest of(BulkStateOrBuilder job) {
+        if (job.hasRewind()) {
+            return of(job.getRewind().getRequest());
+        }
         return job.hasUpdate() ? of(job.getUpdate()) : of(job.getDelete());
     }
 

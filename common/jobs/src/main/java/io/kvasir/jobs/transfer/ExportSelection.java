@@ -59,7 +59,7 @@ public record ExportSelection(
 
     /// Narrows a selection to the item collection of the key condition, so that few objects are
     /// read.
-    KeySelection narrow(KeySelection range) {
+    public KeySelection narrow(KeySelection range) {
         return keys.map(KeyRange::start)
                 .map(start ->
                         new KeySelection(
@@ -75,7 +75,7 @@ public record ExportSelection(
     }
 
     /// @param key as in the archive
-    boolean includes(ByteString key, Item item) {
+    public boolean includes(ByteString key, Item item) {
         return keys.map(range ->
                         range.contains(
                                 range.start()
