@@ -67,7 +67,7 @@ export function runningOperations(page, rowsMax, isListed = () => true) {
   const list = grid('operations', RUNNING, 'None.', { rowsMax });
   let jobs = [];
   page.poll(3000, () => get('routers'), (reports) => {
-    jobs = reports.filter(({ server }) => server.alive).flatMap(({ server, jobs: own }) => own.filter(isListed).map((job) => ({ ...job, subject: job.table ? [link(`#/tables/${job.table}`, job.table), h('code', { class: 'value quiet' }, job.id)] : job.id, step: `runs on ${server.id}` })));
+    jobs = reports.filter(({ server }) => server.alive).flatMap(({ server, jobs: own }) => own.filter(isListed).map((job) => ({ ...job, kind: job.kind.startsWith(BULK_KIND) ? BULK_KIND : job.kind, subject: job.table ? [link(`#/tables/${job.table}`, job.table), h('code', { class: 'value quiet' }, job.id)] : job.id, step: `runs on ${server.id}` })));
   }, () => { jobs = []; });
   page.onCluster(({ operations, operationsRunning, at }) => {
     const running = operations.filter((each) => !each.endedAt).map((each) => ({ ...each, now: at, fraction: each.bytesDone / each.bytesTotal }));

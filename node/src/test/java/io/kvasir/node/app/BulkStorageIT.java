@@ -15,8 +15,10 @@ import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.model.partition.PartitionId;
 import io.kvasir.model.table.SystemTableNames;
+import io.kvasir.model.table.managed.BulkBatch;
 import io.kvasir.node.partition.BulkRules;
 import io.kvasir.node.partition.TableRules;
+import io.kvasir.node.partition.bulk.UpdateMarks;
 import io.kvasir.node.partition.command.TransactionResult;
 import io.kvasir.node.partition.command.TransactionStep;
 import io.kvasir.node.partition.command.WriteCommand;
@@ -24,6 +26,9 @@ import io.kvasir.node.partition.maintenance.Maintenance;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.SystemCommand;
 import io.kvasir.node.replica.Replica;
+import io.kvasir.node.store.Space;
+import io.kvasir.node.store.StoreReader.Lookup;
+import io.kvasir.node.store.StoreReader.Tier;
 import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.internal.v1.ItemRecord;
@@ -210,7 +215,7 @@ class BulkStorageIT {
     }
 
     @Test
-    void sweepsTombstonesAndTrimsTheLog() {
+    void sweepsTombstonesAndMarksAndTrimsTheLog() {
         KeyspaceId table = new KeyspaceId(1);
         KeyRange keys = setRules(table, 1, 3600, 0, WriteMode.WRITE_MODE_OPEN);
         long start = bulk.cut(keys, 0, 1, deadline()).getFirst().present();
@@ -233,10 +238,20 @@ class BulkStorageIT {
                 .containsExactly(deletion);
         assertThat(scan(keys)).containsExactly(deletion);
 
+        Bytes marked = Space.UPDATE_MARK.key(ItemCodec.fromWire(put.getKey()));
+        var mark = new UpdateMarks.Mark(new BulkBatch("ended", 1), Optional.empty());
+        assertThat(
+                        leader().proposer()
+                                .submit((_, _, _) ->
+                                        List.of(UpdateMarks.put(marked, List.of(mark))))
+                                .join())
+                .isTrue();
+
         setRules(table, 2, 0, 6, WriteMode.WRITE_MODE_OPEN);
         await().atMost(TestNodes.TIMEOUT)
                 .until(() ->
                         scan(keys).isEmpty()
+                                && leader().store().get(marked, Tier.DISK) instanceof Lookup.Absent
                                 && bulk.cut(keys, 0, 2, deadline()).getFirst().since() > start);
         assertThatThrownBy(() -> bulk.readLog(read, deadline())).hasMessageStartingWith("TRIMMED");
     }
