@@ -68,6 +68,10 @@ final class FleetLoop implements AutoCloseable {
 
     private void round() throws InterruptedException {
         Fleet fleet = fleet();
+        if (fleet.running().isEmpty()) {
+            // A new leader has yet to poll the control planes.
+            return;
+        }
         String failure = String.join("; ", steps.takeOne(FleetPlanner.plan(fleet, silent(fleet))));
         if (!failure.isEmpty() && !failure.equals(loggedFailure)) {
             LOG.info("Retrying {}", failure);

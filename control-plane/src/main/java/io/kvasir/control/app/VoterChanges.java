@@ -125,7 +125,8 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
         return log.status().members().stream().map(each -> each.replica().node().value()).toList();
     }
 
-    /// The ids of the control planes that responded to the last poll, voters or not.
+    /// The ids of the control planes that responded to the last poll, voters or not. Empty after a
+    /// skipped poll: a follower that is then elected must not count on its predecessor.
     List<String> running() {
         return responding;
     }
@@ -140,6 +141,8 @@ final class VoterChanges implements MaintenanceService.Voters, AutoCloseable {
                 if (wanted.isPresent()) {
                     change(roster, wanted.get());
                 }
+            } else {
+                responding = List.of();
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -45,6 +45,7 @@ class VoterChangesTest {
     private final AtomicInteger polls = new AtomicInteger();
     private volatile List<Member> members = members("a", "b", "c");
     private volatile String diskOfC = "s";
+    private volatile Leadership leadership = new Leadership(1, Optional.empty(), true);
     private VoterChanges voters;
 
     @AfterEach
@@ -117,6 +118,19 @@ class VoterChangesTest {
         assertThatThrownBy(removal::get).hasMessageContaining("OUTCOME_UNKNOWN");
     }
 
+    @Test
+    void aFollowerThatSkipsPollsVouchesForNobodyUntilItPollsAgain() {
+        leadership = new Leadership(1, Optional.of(ReplicaId.parse("b.s")), false);
+        start(LONG);
+        awaitPolls();
+
+        await().until(() -> voters.running().isEmpty());
+
+        leadership = new Leadership(2, Optional.of(ReplicaId.parse("a.s")), true);
+        awaitPolls();
+        assertThat(voters.running()).containsExactly("a", "b", "c");
+    }
+
     private FutureTask<Boolean> beginRemoval(String id) {
         FutureTask<Boolean> removal = new FutureTask<>(() -> voters.change(new NodeId(id), false));
         Thread.startVirtualThread(removal);
@@ -181,7 +195,7 @@ class VoterChangesTest {
 
         @Override
         public Leadership leadership() {
-            return new Leadership(1, Optional.empty(), true);
+            return leadership;
         }
 
         @Override
