@@ -201,6 +201,27 @@ class ReadRoutingTest {
                 .isPresent();
     }
 
+    /// A node of 0.6.0 ignores the limit on items, so its response can be too large to succeed.
+    @Test
+    void batchGetIsRetriedInPartsThatAreSmallWithoutALimit() {
+        for (int i = 1; i <= 3; i++) {
+            cluster.node(i)
+                    .onRead(request ->
+                            request.getKeys().getKeysCount() > 10
+                                    ? rejected(ErrorCode.UNAVAILABLE)
+                                    : null);
+        }
+        List<Item> keys =
+                java.util.stream.IntStream.range(0, 100).mapToObj(i -> key("a", i)).toList();
+        var wanted = new BatchGet.KeysOfTable(FakeCluster.TABLE.name(), keys, ReadOptions.STRONG);
+
+        BatchGetReply got =
+                DataPlane.await(core.data().batchGet(new BatchGet(List.of(wanted)), within(5_000)));
+
+        assertThat(got.unprocessed()).isEmpty();
+        assertThat(got.tables().getFirst().items()).hasSize(1);
+    }
+
     /// A number of two bytes by DynamoDB's rules, and six as stored, can take 126 in a response.
     @Test
     void batchGetSizeCountsNumbersInPlainDigits() {

@@ -157,7 +157,6 @@ final class Pipelines {
                 arrived.add(message.getRequests(i));
             }
             pending += message.getRequestsCount();
-
             if (isFirst) {
                 later.execute(() -> BatchScope.run(this::serveArrived));
             }

@@ -34,10 +34,13 @@ public final class ReadRun extends KeyedRun<ReadRun.Read, ReadResponse> {
             return read.key();
         }
 
-        /// Without a limit, the response can be an item of any size.
+        /// Without a limit, the response can be an item of any size. A node of 0.6.0 ignores the
+        /// limit, so a retry does not rely on it.
         @Override
         public long wireBytes() {
-            return memory.bytesMax() == 0 ? Limits.ITEM_BYTES_MAX : memory.bytesMax();
+            return memory.bytesMax() == 0 || memory.hasFailed()
+                    ? Limits.ITEM_BYTES_MAX
+                    : memory.bytesMax();
         }
     }
 

@@ -11,6 +11,7 @@ public final class PartAllowance {
     private int bytesMax;
     private int wantedBytes;
     private int takenBytes;
+    private boolean hasFailed;
 
     public PartAllowance(Allowance allowance) {
         this(allowance, allowance.partBytes());
@@ -50,12 +51,17 @@ public final class PartAllowance {
     /// Lowers the limit after a failed attempt, so that requests for a partition that is
     /// unavailable do not keep memory from others.
     public void failed() {
+        hasFailed = true;
         if (takenBytes > RETRY_BYTES) {
             allowance.release(takenBytes - RETRY_BYTES);
             takenBytes = RETRY_BYTES;
             wantedBytes = RETRY_BYTES;
             bytesMax = RETRY_BYTES;
         }
+    }
+
+    public boolean hasFailed() {
+        return hasFailed;
     }
 
     public void received(int bytes) {
