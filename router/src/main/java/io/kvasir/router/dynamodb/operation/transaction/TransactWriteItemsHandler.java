@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// The handler of TransactWriteItems.
 record TransactWriteItemsHandler(Core core)
@@ -88,14 +89,18 @@ record TransactWriteItemsHandler(Core core)
             actions.add(action(item, CollectionMetrics.areWanted(request)));
         }
         requireSize(actions.stream().mapToLong(TransactWriteItemsHandler::bytes).sum());
-
         TransactWrite write = new TransactWrite(actions, request.text("ClientRequestToken", ""));
+        // Returned items can have 4 MB, and writing them would delay the event loop.
+        Executor responder =
+                actions.stream().anyMatch(action -> action.options().returnItemOnConditionFailure())
+                        ? Thread::startVirtualThread
+                        : Runnable::run;
         return tables(call, actions)
                 .thenCompose(tables -> {
                     checkKeys(tables, actions);
                     return core.callAsync(call, by -> core.items().transactWrite(write, by));
                 })
-                .thenApply(outcome -> reply(request, actions, outcome));
+                .thenApplyAsync(outcome -> reply(request, actions, outcome), responder);
     }
 
     /// Looks the tables up in order, so that the first missing one is reported.
@@ -209,7 +214,6 @@ record TransactWriteItemsHandler(Core core)
                         "",
                         true,
                         collectionBytes);
-
         return switch (kind) {
             case "Put" -> {
                 Requests.requireItemSize(attributes.encoded());
