@@ -74,7 +74,12 @@ public final class SlowRequests {
                         .map(stage -> stage.getKey() + "_ms=" + stage.getValue())
                         .collect(Collectors.joining(" ")),
                 skippedBefore,
-                entry.getUser().isEmpty() ? "" : " user=" + entry.getUser());
+                entry.getUser().isEmpty() ? "" : " user=" + word(entry.getUser()));
+    }
+
+    /// Without users, a client chooses its name, which must not forge fields or control a terminal.
+    static String word(String name) {
+        return name.replaceAll("[\\p{C}\\p{Z}]", "?");
     }
 
     public static long millis(long nanos) {

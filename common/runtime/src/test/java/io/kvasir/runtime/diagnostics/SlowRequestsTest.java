@@ -27,6 +27,11 @@ class SlowRequestsTest {
     }
 
     @Test
+    void logsAClaimedNameAsOneVisibleWord() {
+        assertThat(SlowRequests.word("zoë\u009b2J\n node=n2")).isEqualTo("zoë?2J??node=n2");
+    }
+
+    @Test
     void aThresholdOfZeroDisablesTheLog() {
         assertThat(log.isSlow(99_999_999)).isFalse();
         assertThat(log.isSlow(100_000_000)).isTrue();
