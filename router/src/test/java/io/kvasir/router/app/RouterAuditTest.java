@@ -79,6 +79,14 @@ class RouterAuditTest {
     }
 
     @Test
+    void recordsWhoWatchesKeyPrefixes() {
+        call(router.as("root"), "DescribeLoad", "@T by:BY_KEY_PREFIX duration_ms:100");
+
+        router.awaitAudit("\"audit\":\"read\"", "root", "kvasir:GetDiagnostics", "done");
+        router.awaitAudit("\"audit\":\"read\"", "root", "kvasir:ListHotKeys", "table/things");
+    }
+
+    @Test
     void namesARevokedKeyAndItsOwnerButNoOtherText() throws IOException {
         router.writeUsers(Map.of("bob", EVERYTHING), SECRET);
         await().atMost(WAIT)
