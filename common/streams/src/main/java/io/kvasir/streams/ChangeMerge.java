@@ -83,7 +83,9 @@ public final class ChangeMerge {
             finished = END;
             return;
         }
-        rejectTrimmed(trimmedTo);
+        if (responses.size() > 1 || !hasReadAllTrimmed(responses.getFirst())) {
+            rejectTrimmed(trimmedTo);
+        }
         Place complete = responses.stream().map(Place::complete).min(Place.ORDER).orElseThrow();
         if (merge(responses, trimmedTo, complete)) {
             finished = new ChangePage(changes, Optional.of(changes.getLast().position()));
@@ -96,6 +98,13 @@ public final class ChangeMerge {
 
     private boolean isPastEnd() {
         return closed != 0 && Long.compareUnsigned(after.version(), closed) > 0;
+    }
+
+    /// The checkpoint of an idle shard is its last change, and stays valid when that is trimmed.
+    private boolean hasReadAllTrimmed(ReadChangesResponse response) {
+        return after.version() == response.getTrimmedTo() - 1
+                && response.getLastTrimmedChanges() > 0
+                && after.rank() >= response.getLastTrimmedChanges();
     }
 
     private void rejectTrimmed(long trimmedTo) {

@@ -214,6 +214,29 @@ class ChangeStreamsTest {
     }
 
     @Test
+    void checkpointAtTheLastTrimmedChangeStaysValid() {
+        var response = ReadChangesResponse.newBuilder().setCompleteTo(30).setTrimmedTo(21);
+        ReadChangesResponse counted = response.clone().setLastTrimmedChanges(2).build();
+
+        assertThat(merged(new Position(20, 2), counted).finished()).isPresent();
+        assertThatThrownBy(() -> merged(new Position(20, 1), counted))
+                .hasMessageContaining("retention");
+        assertThatThrownBy(() -> merged(new Position(19, 2), counted))
+                .hasMessageContaining("retention");
+        assertThatThrownBy(() -> merged(new Position(20, 2), response.build()))
+                .hasMessageContaining("retention");
+        assertThatThrownBy(() -> merged(new Position(20, 2), counted, counted))
+                .hasMessageContaining("retention");
+    }
+
+    private static ChangeMerge merged(Position after, ReadChangesResponse... responses) {
+        Shard shard = new Shard("idle", Optional.empty(), KeyRange.ALL, 1, 0);
+        ChangeMerge merge = new ChangeMerge(new ReadChanges(TABLE, STREAM, shard, after, 10, 1024));
+        merge.take(List.of(responses));
+        return merge;
+    }
+
+    @Test
     void latestPositionFollowsAllWrites() {
         change("a", 3);
         Shard shard = shards().getFirst();

@@ -177,7 +177,8 @@ public record TableRules(
                         ? TableStreams.NONE
                         : new TableStreams(
                                 wire.getStreamsList().stream().map(StreamRule::fromWire).toList(),
-                                wire.getTrimmed()),
+                                wire.getTrimmed(),
+                                wire.getLastTrimmedChanges()),
                 BulkRules.fromWire(wire));
     }
 
@@ -199,7 +200,7 @@ public record TableRules(
         feeds.forEach(feed -> wire.addFeeds(feed.toWire()));
         sessions.open().forEach(session -> wire.addSessions(session.toWire()));
         streams.all().forEach(stream -> wire.addStreams(stream.toWire()));
-        wire.setTrimmed(streams.trimmed());
+        wire.setTrimmed(streams.trimmed()).setLastTrimmedChanges(streams.lastTrimmedChanges());
         bulk.addTo(wire);
         ttl.ifPresent(rule -> {
             ExpiryWalk.Builder walk = ExpiryWalk.newBuilder().setDone(rule.walk().isEmpty());

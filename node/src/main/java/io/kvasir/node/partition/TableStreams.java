@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param all the streams, oldest first
 /// @param trimmed changes with lower versions may have been deleted; 0 if none have
-public record TableStreams(List<StreamRule> all, long trimmed) {
+/// @param lastTrimmedChanges the number of changes that the version just below `trimmed` had, so
+///   that a reader that has read them all can go on; 0 if unknown
+public record TableStreams(List<StreamRule> all, long trimmed, int lastTrimmedChanges) {
     public static final TableStreams NONE = new TableStreams(List.of(), 0);
 
     /// The time for which a change outlives its retention, so that a reader that has just learned
@@ -38,6 +40,10 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
 
     public TableStreams {
         all = List.copyOf(all);
+    }
+
+    public TableStreams(List<StreamRule> all, long trimmed) {
+        this(all, trimmed, 0);
     }
 
     /// Returns the position of the first change record that streams need, or empty if they need
@@ -68,7 +74,7 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
     }
 
     private TableStreams map(Function<StreamRule, StreamRule> change) {
-        return new TableStreams(all.stream().map(change).toList(), trimmed);
+        return new TableStreams(all.stream().map(change).toList(), trimmed, lastTrimmedChanges);
     }
 
     /// Applies newly assigned streams to a partition: a new stream opens a shard, and an ended
@@ -78,7 +84,7 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
         if (assigned.all.isEmpty()) {
             return NONE;
         }
-        return new TableStreams(assigned.all, known.trimmed)
+        return new TableStreams(assigned.all, known.trimmed, known.lastTrimmedChanges)
                 .map(rule ->
                         rule.with(
                                 known.stream(rule.number())
@@ -276,12 +282,11 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
                 .mapToLong(ShardSpan::closed);
     }
 
-    /// Returns the mutations that advance the trim point. The last change before the horizon is
-    /// kept, so that a reader that has read it can resume from there however much later.
+    /// Returns the mutations that advance the trim point.
     ///
     /// @param horizon changes before this version may be deleted
-    /// @param bound changes with lower versions are deleted, which excludes the last one before
-    ///   `horizon`; 0 for none
+    /// @param bound changes with lower versions are deleted; 0 for none
+    /// @param lastChanges the number of changes of the version just below `bound`; 0 if unknown
     /// @param view the store as it will be once all earlier mutations are applied
     /// @return empty if nothing changes
     public static List<Mutation> trim(
@@ -289,9 +294,10 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
             KeyspaceId table,
             long horizon,
             long bound,
+            int lastChanges,
             Function<Bytes, @Nullable Bytes> view) {
         TableRules rules = TableRules.of(table, view);
-        TableStreams trimmed = rules.streams().trimmed(horizon, bound);
+        TableStreams trimmed = rules.streams().trimmed(horizon, bound, lastChanges);
         return trimmed.equals(rules.streams()) || state.isDropped(table)
                 ? List.of()
                 : List.of(rules.with(trimmed).mutation(table));
@@ -299,11 +305,11 @@ public record TableStreams(List<StreamRule> all, long trimmed) {
 
     /// Advances the trim point, but keeps all shards, whose readers must learn what they lost.
     public TableStreams withoutChangesBelow(long version) {
-        return all.isEmpty() ? this : new TableStreams(all, Math.max(trimmed, version));
+        return all.isEmpty() || version <= trimmed ? this : new TableStreams(all, version);
     }
 
-    private TableStreams trimmed(long horizon, long bound) {
-        return new TableStreams(all, Math.max(trimmed, bound))
+    private TableStreams trimmed(long horizon, long bound, int lastChanges) {
+        return (bound <= trimmed ? this : new TableStreams(all, bound, lastChanges))
                 .map(rule ->
                         rule.with(
                                 rule.shards().stream()

@@ -303,6 +303,10 @@ public final class Proposer {
         return leading && clock.isSet().getAsBoolean() && level.get().has(Level.MINIMUM);
     }
 
+    public Level level() {
+        return level.get();
+    }
+
     public void admitBy(DiskAdmission admission) {
         space = admission;
     }

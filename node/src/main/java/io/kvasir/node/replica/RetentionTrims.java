@@ -1,6 +1,7 @@
 package io.kvasir.node.replica;
 
 import io.kvasir.model.Bytes;
+import io.kvasir.model.cluster.Level;
 import io.kvasir.model.key.KeyRange;
 import io.kvasir.model.key.KeyspaceId;
 import io.kvasir.node.partition.PartitionState;
@@ -26,6 +27,9 @@ final class RetentionTrims {
     /// How much longer than its retention a partition's last change stays. It may be the only
     /// remaining image of a deleted item.
     private static final long LAST_KEPT_MS = Duration.ofDays(7).toMillis();
+
+    /// The pause while an overdue last change waits for the end of an upgrade.
+    private static final long LEVEL_CHECK_MS = Duration.ofMinutes(10).toMillis();
 
     private static final SweepTrigger TRIGGER = SweepTrigger.onPut(Space.CHANGE);
 
@@ -61,16 +65,26 @@ final class RetentionTrims {
                         : trimPoint(
                                 changes(leader, table), seen.range(), streams.trimmed(), horizon);
         long lastBound =
-                pastAll(
-                        changes(leader, table),
-                        streams.trimmed(),
-                        streams.horizon(nowMs - LAST_KEPT_MS));
+                !leader.proposer().level().has(Level.COUNTED_TRIMS)
+                        ? 0
+                        : pastAll(
+                                changes(leader, table),
+                                streams.trimmed(),
+                                streams.horizon(nowMs - LAST_KEPT_MS));
         long bound = Math.max(keepingLast, lastBound);
         if (bound != 0 || streams.closings().anyMatch(closed -> closed < horizon)) {
+            int lastChanges = bound == lastBound ? count(changes(leader, table), bound - 1) : 0;
+            // A merge since then may have added changes of that version.
             var _ =
                     leader.proposer()
                             .submit((state, _, view) ->
-                                    TableStreams.trim(state, table, horizon, bound, view));
+                                    TableStreams.trim(
+                                            state,
+                                            table,
+                                            horizon,
+                                            bound,
+                                            state.range().equals(seen.range()) ? lastChanges : 0,
+                                            view));
             return DueQueue.NOW;
         }
         long nextExpiry =
@@ -82,7 +96,10 @@ final class RetentionTrims {
         return Math.min(
                 nextExpiry,
                 firstChange(leader, table, streams.trimmed())
-                        .map(last -> streams.expiryMs(last) + LAST_KEPT_MS)
+                        .map(last ->
+                                Math.max(
+                                        streams.expiryMs(last) + LAST_KEPT_MS,
+                                        nowMs + LEVEL_CHECK_MS))
                         .orElse(DueQueue.NEVER));
     }
 
@@ -124,6 +141,20 @@ final class RetentionTrims {
                         .lastVersion(ChangeRecord.position(from))
                         .map(version -> version + 1)
                         .orElse(0L);
+    }
+
+    /// The number of changes of a version; 0 for a negative one.
+    static int count(ChangeLogReader log, long version) {
+        int[] count = {0};
+        log.upTo(version)
+                .scan(
+                        ChangeRecord.position(version),
+                        Tier.ONCE,
+                        (_, _) -> {
+                            count[0]++;
+                            return true;
+                        });
+        return count[0];
     }
 
     /// The version below which changes are removed; 0: there is nothing to remove.

@@ -166,10 +166,13 @@ final class StreamReads {
         ShardPage page = new ShardPage(request, shard, owned, streams.trimmed(), tier);
         return DiskReads.of(replica, () -> page.read(replica.store(), tier, state.hybridTime()))
                 // Read the trim point last: records are deleted only after the state shows it.
-                .map(response ->
-                        response.setShard(shard.toWire())
-                                .setTrimmedTo(streams(replica.state(), table).trimmed())
-                                .build());
+                .map(response -> {
+                    TableStreams latest = streams(replica.state(), table);
+                    return response.setShard(shard.toWire())
+                            .setTrimmedTo(latest.trimmed())
+                            .setLastTrimmedChanges(latest.lastTrimmedChanges())
+                            .build();
+                });
     }
 
     /// An unknown shard is either new, with the replica lagging, or older than the retention

@@ -320,7 +320,7 @@ class TableStreamsTest {
     private void trim(long nowMs, long last) {
         long horizon = streams().horizon(nowMs);
         replica.log(
-                TableStreams.trim(replica.state, TABLE, horizon, last, replica.store::get),
+                TableStreams.trim(replica.state, TABLE, horizon, last, 0, replica.store::get),
                 ++clock);
     }
 
@@ -335,6 +335,19 @@ class TableStreamsTest {
                 .filter(key -> received.stream().anyMatch(range -> range.contains(key)))
                 .map(ChangeRecord::version)
                 .toList();
+    }
+
+    @Test
+    void storesTheCountOfTheLastTrimmedChangesUntilTheTrimPointMoves() {
+        order(replica, rules(1, stream(1, StreamView.KEYS_ONLY, false)));
+        long bound = put(item("red")).getFirst().version() + 1;
+        replica.log(
+                TableStreams.trim(replica.state, TABLE, 0, bound, 1, replica.store::get), ++clock);
+        trim(NOW_MS, 0);
+        order(replica, rules(2, stream(1, StreamView.KEYS_ONLY, true)));
+
+        assertThat(streams().lastTrimmedChanges()).isOne();
+        assertThat(streams().withoutChangesBelow(bound + 1).lastTrimmedChanges()).isZero();
     }
 
     @Test

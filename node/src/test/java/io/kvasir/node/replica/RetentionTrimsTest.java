@@ -68,6 +68,15 @@ class RetentionTrimsTest {
     }
 
     @Test
+    void countsTheChangesOfOneVersion() {
+        changes(OWN, 40, 50, 60);
+        changes(FOREIGN, 50);
+        int count = RetentionTrims.count(new ChangeLogReader(new Store(), TABLE, version), 50);
+
+        assertThat(count).isEqualTo(2);
+    }
+
+    @Test
     void keepsTheLastExpiredChangeAndLiesJustAboveTheNewestRemovedOne() {
         changes(OWN, 10, 20, 50, HORIZON, 150);
         assertThat(trimPoint(0)).isEqualTo(21);

@@ -18,6 +18,9 @@ public record Level(int value) implements Comparable<Level> {
     /// The entries of global indexes hold their items' TTL attribute, even if it is not projected.
     public static final Level INDEXED_TTL = REVERTED_DISKS;
 
+    /// A stream's trim point records how many changes the last trimmed version had.
+    public static final Level COUNTED_TRIMS = REVERTED_DISKS;
+
     /// Token records hold the capacity that their writes have consumed in indexes.
     public static final Level TOKEN_COSTS = REVERTED_DISKS;
 
