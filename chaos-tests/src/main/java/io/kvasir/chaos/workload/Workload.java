@@ -293,6 +293,7 @@ public final class Workload implements AutoCloseable {
         optionalSteps.addAll(
                 List.<ClientStep>of(access, () -> queue.write(writes), () -> queue.read(reads)));
         optionalSteps.add(() -> monitor(scrapeMetrics));
+        optionalSteps.add(new LoadClient(client.get(), recorder));
         group = Optional.of(new GroupClient(tables.getFirst(), client.get(), recorder));
         optionalSteps.addAll(group.get().steps());
         trigger =
