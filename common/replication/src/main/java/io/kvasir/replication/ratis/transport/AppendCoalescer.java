@@ -159,7 +159,7 @@ public final class AppendCoalescer {
         Call open = call;
         if (open != null && !unsent.isEmpty()) {
             List<Numbered<AppendEntriesRequestProto>> message = unsent;
-            unsent = new ArrayList<>();
+            unsent = new ArrayList<>(2);
             unsentBytes = 0;
             if (unsentAppends > 0) {
                 metrics.appendsSent(unsentAppends);
