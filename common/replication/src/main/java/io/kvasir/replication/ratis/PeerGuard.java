@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// threads.
 final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final ByteString self;
-    private final Function<RaftGroupId, @Nullable RatisLog> logs;
+    private final Function<ByteString, @Nullable RatisLog> logs;
     private final GroupGate gate;
     private final PeerChannels channels;
     private final Executor calls;
@@ -69,14 +69,14 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     private final LocalDisk disk;
     private final BiConsumer<RatisLog, String> onFork;
 
-    /// @param logs the groups that have been opened completely. Ratis accepts calls before it has
-    ///   loaded the term and the log, and an absent group may begin to open at any moment
+    /// @param logs the groups that have been opened completely, by id. Ratis accepts calls before
+    ///   it has loaded the term and the log, and an absent group may begin to open at any moment
     /// @param server resolved on the first call
     /// @param calls the executor for calls that may block
     /// @param onFork stops a replica that a [ForkCheck] has evidence for
     PeerGuard(
             RatisConfig config,
-            Function<RaftGroupId, @Nullable RatisLog> logs,
+            Function<ByteString, @Nullable RatisLog> logs,
             GroupGate gate,
             Supplier<RaftServer> server,
             Promises promises,
@@ -134,7 +134,7 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     }
 
     private @Nullable Status rejection(RaftGroupId group) {
-        return logs.apply(group) != null
+        return logs.apply(group.toByteString()) != null
                 ? null
                 : Status.NOT_FOUND.withDescription(group + " is not open here");
     }
@@ -157,11 +157,11 @@ final class PeerGuard implements ServerInterceptor, GrpcServices.Customizer {
     }
 
     private @Nullable RatisLog log(RaftRpcRequestProto request) {
-        return logs.apply(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+        return logs.apply(request.getRaftGroupId().getId());
     }
 
     private @Nullable SnapshotProgress installProgress(RaftGroupId group) {
-        RatisLog log = logs.apply(group);
+        RatisLog log = logs.apply(group.toByteString());
         return log == null ? null : log.adapter().installProgress();
     }
 

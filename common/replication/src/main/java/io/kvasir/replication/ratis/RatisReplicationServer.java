@@ -58,6 +58,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.protocol.TermIndexCache;
 import org.apache.ratis.server.raftlog.segmented.Tombstone;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,7 +102,10 @@ public final class RatisReplicationServer implements ReplicationServer {
     private final ScheduledExecutorService clock;
     private final ScheduledExecutorService marking;
     private final ConcurrentHashMap<RaftGroupId, RatisLog> opening = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<RaftGroupId, RatisLog> running = new ConcurrentHashMap<>();
+
+    /// By the bytes of the group's id, which each request has without a conversion.
+    private final ConcurrentHashMap<ByteString, RatisLog> running = new ConcurrentHashMap<>();
+
     private volatile boolean closed;
 
     /// Starts the server, which is listening on return.
@@ -362,7 +366,7 @@ public final class RatisReplicationServer implements ReplicationServer {
 
     /// Stops a replica, and keeps its files.
     private void halt(RatisLog log) {
-        if (!closed && running.remove(RatisNames.group(log.group()), log)) {
+        if (!closed && running.remove(RatisNames.group(log.group()).toByteString(), log)) {
             stop(log);
             log.releaseFiles();
         }
@@ -375,7 +379,7 @@ public final class RatisReplicationServer implements ReplicationServer {
 
     @Override
     public synchronized boolean releases(GroupId group) {
-        RatisLog log = running.get(RatisNames.group(group));
+        RatisLog log = running.get(RatisNames.group(group).toByteString());
         if (log != null && log.forks().mayHaveForked()) {
             haltForked(
                     log,
@@ -482,7 +486,7 @@ public final class RatisReplicationServer implements ReplicationServer {
         if (closed) {
             throw new IllegalStateException("the server is closed");
         }
-        if (running.containsKey(RatisNames.group(group))) {
+        if (running.containsKey(RatisNames.group(group).toByteString())) {
             throw new InvalidArgumentException(group + " is running already");
         }
     }
@@ -516,13 +520,13 @@ public final class RatisReplicationServer implements ReplicationServer {
         } finally {
             opening.remove(id);
         }
-        running.put(id, log);
+        running.put(id.toByteString(), log);
         return log;
     }
 
     @Override
     public synchronized void remove(GroupId group) {
-        RatisLog log = running.remove(RatisNames.group(group));
+        RatisLog log = running.remove(RatisNames.group(group).toByteString());
         // Stop first, so that the replica acknowledges nothing that its tombstone lacks.
         if (log != null) {
             stop(log);

@@ -24,7 +24,14 @@ final class AppendRequests {
     private final LeaderState leadership;
     private final FollowerInfo follower;
 
-    private record Header(RaftRpcRequestProto addresses, long term) {}
+    /// @param addresses has the call id of commit notices, which so share it
+    private record Header(RaftRpcRequestProto addresses, long term) {
+        RaftRpcRequestProto ofCall(long callId) {
+            return callId == addresses.getCallId()
+                    ? addresses
+                    : addresses.toBuilder().setCallId(callId).build();
+        }
+    }
 
     /// The header of the last request that Ratis built. Set once the follower has caught up, which
     /// is permanent.
@@ -73,7 +80,7 @@ final class AppendRequests {
     private static AppendEntriesRequestProto.Builder request(
             Header header, TermIndex previous, long callId) {
         return AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(header.addresses().toBuilder().setCallId(callId))
+                .setServerRequest(header.ofCall(callId))
                 .setLeaderTerm(header.term())
                 .setPreviousLog(previous.toProto());
     }
@@ -104,7 +111,11 @@ final class AppendRequests {
         header =
                 request.getInitializing()
                         ? null
-                        : new Header(request.getServerRequest(), request.getLeaderTerm());
+                        : new Header(
+                                request.getServerRequest().toBuilder()
+                                        .setCallId(FollowerTap.HEARTBEAT_CALL)
+                                        .build(),
+                                request.getLeaderTerm());
         if (previous != null) {
             return request;
         }

@@ -37,8 +37,13 @@ public final class CommitIndex {
         return replica.getRaftLog().getLastCommittedIndex();
     }
 
-    /// Ignores match indexes from earlier leaderships: those entries may have been replaced.
+    /// Ignores match indexes from earlier leaderships: those entries may have been replaced. The
+    /// result is exact only if it exceeds the commit index.
     private long replicated(RaftServer.Division replica, LeaderState leadership) {
+        long flushed = replica.getRaftLog().getFlushIndex();
+        if (flushed <= committed(replica)) {
+            return flushed;
+        }
         long reached =
                 Quorum.reached(
                         replica.getRaftConf(),
@@ -50,6 +55,6 @@ public final class CommitIndex {
                                                 tap.leadership() == leadership
                                                         ? tap.matchIndex()
                                                         : Long.MIN_VALUE));
-        return Math.min(reached, replica.getRaftLog().getFlushIndex());
+        return Math.min(reached, flushed);
     }
 }

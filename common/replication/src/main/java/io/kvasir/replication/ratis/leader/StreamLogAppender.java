@@ -22,6 +22,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.impl.Staging;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.SharedLog;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,12 @@ public final class StreamLogAppender extends VirtualThreadAppender {
         if (!hasNothingToSend() && !sender.trySendInline()) {
             signal.signal();
         }
+    }
+
+    /// Checked several times for each entry. Whoever appends one notifies the appender afterwards.
+    @Override
+    public boolean hasAppendEntries() {
+        return getFollower().getNextIndex() < ((SharedLog) getRaftLog()).peekNextIndex();
     }
 
     private boolean hasNothingToSend() {

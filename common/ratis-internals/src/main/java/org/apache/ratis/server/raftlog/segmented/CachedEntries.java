@@ -46,7 +46,9 @@ public final class CachedEntries {
 
     /// The last index, read without the log's lock, whose holder may be waiting for the disk.
     public static long lastIndex(RaftLog log) {
-        return SharedLog.segments(log).getRaftLogCache().getEndIndex();
+        SegmentedRaftLogCache cache = SharedLog.segments(log).getRaftLogCache();
+        LogSegment open = cache.getOpenSegment();
+        return open == null ? cache.getEndIndex() : open.getEndIndex();
     }
 
     /// The term and index of an entry, cached or not, also read without the log's lock.

@@ -111,13 +111,20 @@ public final class SharedLog implements RaftLog {
         return worker.isHalfEmpty();
     }
 
+    /// Like [#getNextIndex], but usually without its two locks. It neither waits for a change that
+    /// is in progress, nor checks that the log is open.
+    public long peekNextIndex() {
+        LogSegment open = log.getRaftLogCache().getOpenSegment();
+        return open != null && open.hasEntries() ? open.getEndIndex() + 1 : log.getNextIndex();
+    }
+
     /// The caller must exclude concurrent appends.
     public void append(long term, LogEntryProto.Builder entry) {
         try (AutoCloseableLock _ = log.writeLock()) {
             if (entry.hasMetadataEntry() && entry.getMetadataEntry().equals(BOUNDARY)) {
-                rollBefore(log.getNextIndex());
+                rollBefore(peekNextIndex());
             }
-            var _ = log.appendEntry(entry.setTerm(term).setIndex(log.getNextIndex()).build());
+            var _ = log.appendEntry(entry.setTerm(term).setIndex(peekNextIndex()).build());
         }
     }
 
@@ -126,7 +133,7 @@ public final class SharedLog implements RaftLog {
         Probe.APPEND_ADMITTED.reached();
         List<CompletableFuture<Long>> appended = appendInSegments(entries);
         if (!entries.isEmpty() && !closing) {
-            configurations.appended(entries, log.getNextIndex());
+            configurations.appended(entries, peekNextIndex());
         }
         if (closing) {
             return List.of(CompletableFuture.failedFuture(new IOException(log + " is closed")));

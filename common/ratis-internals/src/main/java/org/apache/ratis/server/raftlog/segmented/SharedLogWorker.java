@@ -151,8 +151,10 @@ public final class SharedLogWorker extends SegmentedRaftLogWorker implements Log
     }
 
     boolean isHalfEmpty() {
-        return waiting.getNumElements() <= waiting.getElementLimit() / 2
-                && waiting.getNumBytes() <= waiting.getByteLimit() / 2;
+        int tasks = waiting.getNumElements();
+        return tasks == 0
+                || (tasks <= waiting.getElementLimit() / 2
+                        && waiting.getNumBytes() <= waiting.getByteLimit() / 2);
     }
 
     /// @return a future that completes when everything now in the log is durable
