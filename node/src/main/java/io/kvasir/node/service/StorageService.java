@@ -1,13 +1,18 @@
 package io.kvasir.node.service;
 
+import io.grpc.BindableService;
 import io.grpc.Deadline;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.kvasir.node.capacity.CapacityMeters;
 import io.kvasir.node.feed.IndexBarriers;
 import io.kvasir.node.pacing.BackgroundPacer;
 import io.kvasir.node.replica.Replicas;
+import io.kvasir.proto.Marshalling;
 import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.BulkScanRequest;
 import io.kvasir.proto.internal.v1.BulkScanResponse;
@@ -49,6 +54,7 @@ import io.kvasir.proto.internal.v1.WriteResponse;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +67,7 @@ import java.util.function.Supplier;
 /// The gRPC service for routers and direct clients, which dispatches each call to its handler.
 /// Waiting blocks no thread: a request is received and its response sent on the same network
 /// thread.
-public final class StorageService extends StorageGrpc.StorageImplBase {
+public final class StorageService implements StorageGrpc.AsyncService, BindableService {
     /// The full names of the methods that never block.
     public static final Set<String> NEVER_BLOCKING =
             Set.of(
@@ -158,6 +164,18 @@ public final class StorageService extends StorageGrpc.StorageImplBase {
                 };
         this.here = here;
         this.later = later;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        List<ServerMethodDefinition<?, ?>> methods =
+                new ArrayList<>(StorageGrpc.bindService(this).getMethods());
+        methods.removeIf(
+                each -> each.getMethodDescriptor().equals(StorageGrpc.getPipelineMethod()));
+        methods.add(
+                ServerMethodDefinition.create(
+                        Marshalling.PIPELINE, ServerCalls.asyncBidiStreamingCall(this::pipeline)));
+        return Marshalling.service(StorageGrpc.getServiceDescriptor(), methods);
     }
 
     @Override

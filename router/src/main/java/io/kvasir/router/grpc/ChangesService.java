@@ -11,6 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.Marshalling;
 import io.kvasir.proto.internal.v1.RawWatchResponse;
 import io.kvasir.proto.v1.ChangesGrpc;
 import io.kvasir.proto.v1.WatchRequest;
@@ -49,7 +50,7 @@ public final class ChangesService implements BindableService, AutoCloseable {
                                 ChangesGrpc.getWatchMethod().getRequestMarshaller(),
                                 ProtoUtils.marshaller(RawWatchResponse.getDefaultInstance()))
                         .build();
-        return ServiceMethods.replacing(
+        return Marshalling.service(
                 ChangesGrpc.getServiceDescriptor(),
                 List.of(
                         ServerMethodDefinition.create(

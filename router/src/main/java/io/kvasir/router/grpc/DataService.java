@@ -7,6 +7,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.kvasir.proto.BufferedMarshaller;
+import io.kvasir.proto.Marshalling;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.proto.v1.DataGrpc;
@@ -64,7 +65,7 @@ public final class DataService implements BindableService, AutoCloseable {
                                                 RawExchangeReplies.getDefaultInstance()))
                                 .build(),
                         ServerCalls.asyncBidiStreamingCall(exchanges::begin)));
-        return ServiceMethods.replacing(DataGrpc.getServiceDescriptor(), methods);
+        return Marshalling.service(DataGrpc.getServiceDescriptor(), methods);
     }
 
     private <Q, W extends Message> ServerMethodDefinition<Q, W> unary(DataMethod<Q, ?, W> method) {

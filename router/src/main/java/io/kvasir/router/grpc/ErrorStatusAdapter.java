@@ -11,6 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kvasir.proto.Errors;
+import io.kvasir.proto.Marshalling;
 import io.kvasir.runtime.rpc.RpcServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class ErrorStatusAdapter {
     private static ServerServiceDefinition of(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
         service.getMethods().forEach(method -> methods.add(of(method)));
-        return ServiceMethods.replacing(service.getServiceDescriptor(), methods);
+        return Marshalling.service(service.getServiceDescriptor(), methods);
     }
 
     private static <Q, R> ServerMethodDefinition<Incoming<Q>, R> of(

@@ -1,14 +1,12 @@
 package io.kvasir.router.grpc;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.RoutingCore;
 import io.kvasir.routing.control.AdminMethods;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -77,19 +75,6 @@ final class ServiceMethods {
 
     /// @throws IllegalStateException if a method of the service is missing
     ServerServiceDefinition build() {
-        return definition.build();
-    }
-
-    /// Defines a service whose methods have other marshallers than the generated ones.
-    static ServerServiceDefinition replacing(
-            ServiceDescriptor service, List<ServerMethodDefinition<?, ?>> methods) {
-        ServiceDescriptor.Builder descriptor =
-                ServiceDescriptor.newBuilder(service.getName())
-                        .setSchemaDescriptor(service.getSchemaDescriptor());
-        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-        ServerServiceDefinition.Builder definition =
-                ServerServiceDefinition.builder(descriptor.build());
-        methods.forEach(definition::addMethod);
         return definition.build();
     }
 }

@@ -10,6 +10,7 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.Throttling;
 import io.kvasir.node.service.Steps;
 import io.kvasir.node.service.StorageService;
+import io.kvasir.proto.Marshalling;
 import io.kvasir.proto.ThrottlingCodec;
 import io.kvasir.proto.internal.v1.KeysRead;
 import io.kvasir.proto.internal.v1.ReadAdmission;
@@ -65,8 +66,7 @@ final class FaultyStorage implements SimulatedNodes.Front {
     public Collection<ServerMethodDefinition<?, ?>> of(String node, StorageService service) {
         List<ServerMethodDefinition<?, ?>> methods =
                 new ArrayList<>(service.bindService().getMethods());
-        methods.removeIf(
-                each -> each.getMethodDescriptor().equals(StorageGrpc.getPipelineMethod()));
+        methods.removeIf(each -> each.getMethodDescriptor().equals(Marshalling.PIPELINE));
         // These replace the earlier ones.
         methods.add(
                 unary(

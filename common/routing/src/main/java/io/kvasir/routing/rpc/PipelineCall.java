@@ -9,12 +9,12 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.kvasir.model.batch.BatchScope;
+import io.kvasir.proto.Marshalling;
 import io.kvasir.proto.internal.v1.PipelineRequest;
 import io.kvasir.proto.internal.v1.PipelineRequests;
 import io.kvasir.proto.internal.v1.PipelineResponse;
 import io.kvasir.proto.internal.v1.PipelineResponses;
 import io.kvasir.proto.internal.v1.ReadResponse;
-import io.kvasir.proto.internal.v1.StorageGrpc;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,7 +94,7 @@ final class PipelineCall extends ClientCall.Listener<PipelineResponses> {
     private PipelineCall(
             Channel channel, Executor flusher, Timer timer, Consumer<ReadResponse> onRead) {
         this.onRead = onRead;
-        this.call = channel.newCall(StorageGrpc.getPipelineMethod(), CallOptions.DEFAULT);
+        this.call = channel.newCall(Marshalling.PIPELINE, CallOptions.DEFAULT);
         this.flusher = flusher;
         this.timer = timer;
     }
