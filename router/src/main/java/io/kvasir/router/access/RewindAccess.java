@@ -61,6 +61,13 @@ public record RewindAccess(RequestGuard guard) {
 
     /// Whether the description of a job may name the keys of items.
     public boolean maySeeKeys(BulkState job) {
+        // A dry run's examples come from its source, which only the owner is known to be allowed to
+        // read. Those of a real rewind have been in the live table.
+        if (job.getRewind().getRequest().getDryRun()
+                && !job.getRewind().getTarget().getTable().getId().equals(job.getTableId())
+                && !guard.isOwner(job.getOwner())) {
+            return false;
+        }
         TableName name = new TableName(job.getTable());
         Optional<Table> table =
                 guard.control()
