@@ -14,7 +14,10 @@ final class Utilization {
     /// queried it, so a second instance would get no data right after the first.
     static final Utilization CPU = new Utilization(bean()::getCpuLoad, System::nanoTime);
 
-    private static final Duration INTERVAL_MIN = Duration.ofMillis(500);
+    private static final Duration FIRST_INTERVAL_MIN = Duration.ofMillis(500);
+
+    /// In a container, the JVM opens several files for each sample of the processors.
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(3);
 
     /// The time constant of the average: a sample this old weighs about a third of a new one.
     private static final Duration MEMORY = Duration.ofSeconds(10);
@@ -40,7 +43,7 @@ final class Utilization {
     synchronized OptionalDouble recent() {
         long now = nanoTime.getAsLong();
         long interval = now - requestedAt;
-        if (interval >= INTERVAL_MIN.toNanos()) {
+        if (interval >= (Double.isNaN(load) ? FIRST_INTERVAL_MIN : INTERVAL_MIN).toNanos()) {
             requestedAt = now;
             note(loadSinceLastSample.getAsDouble(), interval);
         }

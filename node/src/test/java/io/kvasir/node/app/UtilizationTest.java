@@ -28,8 +28,8 @@ class UtilizationTest {
         pass(Duration.ofSeconds(1));
         assertThat(load.recent()).hasValue(0.5);
         latest = 0;
-        pass(Duration.ofMillis(10));
-        assertThat(load.recent()).as("another node of the process asks").hasValue(0.5);
+        pass(Duration.ofSeconds(2));
+        assertThat(load.recent()).as("the next heartbeat").hasValue(0.5);
         assertThat(requested).isEqualTo(2);
     }
 
@@ -39,8 +39,8 @@ class UtilizationTest {
         pass(Duration.ofSeconds(1));
         load.recent();
         latest = 0;
-        pass(Duration.ofSeconds(1));
-        assertThat(load.recent().orElseThrow()).isCloseTo(0.905, within(0.001));
+        pass(Duration.ofSeconds(3));
+        assertThat(load.recent().orElseThrow()).isCloseTo(0.741, within(0.001));
         for (int i = 0; i < 30; i++) {
             pass(Duration.ofSeconds(1));
             load.recent();
@@ -57,7 +57,7 @@ class UtilizationTest {
         pass(Duration.ofSeconds(1));
         assertThat(load.recent()).hasValue(0.25);
         latest = Double.NaN;
-        pass(Duration.ofSeconds(1));
+        pass(Duration.ofSeconds(3));
         assertThat(load.recent()).hasValue(0.25);
     }
 }
