@@ -15,11 +15,26 @@ import io.kvasir.runtime.tls.PinnedKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The content and renewal time of machines' certificates.
 final class MemberSigner implements Signer {
+    /// The latest for each machine id: a machine presents the same certificate in every refresh.
+    private final Map<String, Answer> answers = new ConcurrentHashMap<>();
+
+    private record Answer(Question question, Optional<SigningRequests.Validity> validity) {}
+
+    private record Question(String certificate, String authority, List<String> hosts) {
+        Answer answer() {
+            return new Answer(
+                    this, checked(() -> SigningRequests.validity(certificate, authority, hosts)));
+        }
+    }
+
     @Override
     public void addAuthority(StoredRegistry.Builder registry) {
         SigningRequests.Keyed authority = SigningRequests.newAuthority();
@@ -54,13 +69,15 @@ final class MemberSigner implements Signer {
     @Override
     public boolean isCurrent(MemberList members, Machine machine, String certificate, Instant now) {
         Instant until = now.plusSeconds(members.getCertificateSeconds() * 2 / 3);
-        return checked(() ->
-                SigningRequests.covers(
-                        certificate,
-                        members.getAuthorities(0),
-                        hosts(members, machine),
-                        now,
-                        until));
+        var asked = new Question(certificate, members.getAuthorities(0), hosts(members, machine));
+        Answer answer =
+                answers.compute(
+                        machine.getId(),
+                        (_, last) ->
+                                last != null && last.question().equals(asked)
+                                        ? last
+                                        : asked.answer());
+        return answer.validity().filter(valid -> valid.covers(now, until)).isPresent();
     }
 
     @Override

@@ -105,12 +105,9 @@ public final class ReleaseSecrets {
     private static boolean lasts(
             Map<String, String> secret, String authority, List<String> hosts, Instant now) {
         try {
-            return SigningRequests.covers(
-                    secret.getOrDefault(CERTIFICATE, ""),
-                    authority,
-                    hosts,
-                    now,
-                    now.plus(REMAINING_MIN));
+            return SigningRequests.validity(secret.getOrDefault(CERTIFICATE, ""), authority, hosts)
+                    .filter(valid -> valid.covers(now, now.plus(REMAINING_MIN)))
+                    .isPresent();
         } catch (IllegalArgumentException malformed) {
             return false;
         }

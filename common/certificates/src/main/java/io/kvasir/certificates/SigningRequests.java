@@ -10,8 +10,8 @@ import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -124,18 +124,26 @@ public final class SigningRequests {
         });
     }
 
-    /// Whether a certificate names this authority and exactly these hosts, and is valid throughout
-    /// a period. Does not verify its signature.
-    public static boolean covers(
-            String certificate, String authority, List<String> hosts, Instant from, Instant to) {
+    /// The period in which a certificate is valid, with both ends.
+    public record Validity(Instant first, Instant last) {
+        public boolean covers(Instant from, Instant to) {
+            return !from.isBefore(first) && !to.isAfter(last);
+        }
+    }
+
+    /// Returns a certificate's validity if it names this authority and exactly these hosts. Does
+    /// not verify its signature.
+    public static Optional<Validity> validity(
+            String certificate, String authority, List<String> hosts) {
         var leaf = parse(certificate, X509CertificateHolder.class);
+        var names =
+                GeneralNames.fromExtensions(leaf.getExtensions(), Extension.subjectAlternativeName);
         return leaf.getIssuer().equals(parse(authority, X509CertificateHolder.class).getSubject())
-                && CertificateAuthority.names(hosts)
-                        .equals(
-                                GeneralNames.fromExtensions(
-                                        leaf.getExtensions(), Extension.subjectAlternativeName))
-                && leaf.isValidOn(Date.from(from))
-                && leaf.isValidOn(Date.from(to));
+                        && CertificateAuthority.names(hosts).equals(names)
+                ? Optional.of(
+                        new Validity(
+                                leaf.getNotBefore().toInstant(), leaf.getNotAfter().toInstant()))
+                : Optional.empty();
     }
 
     public static void requireHosts(List<String> hosts) {
