@@ -78,6 +78,7 @@ public enum ClusterSetting {
     private final SettingValues values;
 
     private final Effect effect;
+    private final String key = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
     @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
     private final List<String> roles;
@@ -124,7 +125,7 @@ public enum ClusterSetting {
     }
 
     public String key() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return key;
     }
 
     /// The roles of the servers that use it.
