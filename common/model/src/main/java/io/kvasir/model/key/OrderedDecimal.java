@@ -24,16 +24,24 @@ public final class OrderedDecimal {
             return new byte[] {ZERO};
         }
         boolean negative = value.signum() < 0;
-        byte[] pairs = pairs(value);
-        byte[] encoded = new byte[2 + pairs.length + (negative ? 1 : 0)];
+        String digits = value.scaleByPowerOfTen(value.scale()).abs().toPlainString();
+        // An even exponent means that the first pair holds one digit: 5.2 is 05.20.
+        int skipped = Math.floorMod(value.precision() - value.scale(), 2);
+        // The last pair is never zero, because a Decimal has no trailing zeros.
+        int end = 2 + (skipped + digits.length() + 1) / 2;
+        byte[] encoded = new byte[end + (negative ? 1 : 0)];
         encoded[0] = negative ? NEGATIVE : POSITIVE;
         encoded[1] = (byte) (pairExponent(value) + EXPONENT_BIAS);
-        System.arraycopy(pairs, 0, encoded, 2, pairs.length);
+        Arrays.fill(encoded, 2, end, (byte) 1);
+        for (int i = 0; i < digits.length(); i++) {
+            int place = skipped + i;
+            encoded[2 + place / 2] += (byte) ((digits.charAt(i) - '0') * (place % 2 == 0 ? 10 : 1));
+        }
         if (negative) {
-            for (int i = 1; i <= pairs.length + 1; i++) {
+            for (int i = 1; i < end; i++) {
                 encoded[i] = (byte) ~encoded[i];
             }
-            encoded[encoded.length - 1] = NEGATIVE_END;
+            encoded[end] = NEGATIVE_END;
         }
         return encoded;
     }
@@ -68,19 +76,5 @@ public final class OrderedDecimal {
     /// Returns the base-100 exponent of the first digit pair.
     private static int pairExponent(BigDecimal value) {
         return Math.floorDiv(value.precision() - value.scale() - 1, 2);
-    }
-
-    /// The last pair is never zero, because a [Decimal] has no trailing zeros.
-    private static byte[] pairs(BigDecimal value) {
-        String digits = value.scaleByPowerOfTen(value.scale()).abs().toPlainString();
-        // An even exponent means that the first pair holds one digit: 5.2 is 05.20.
-        int skipped = Math.floorMod(value.precision() - value.scale(), 2);
-        byte[] pairs = new byte[(skipped + digits.length() + 1) / 2];
-        Arrays.fill(pairs, (byte) 1);
-        for (int i = 0; i < digits.length(); i++) {
-            int place = skipped + i;
-            pairs[place / 2] += (byte) ((digits.charAt(i) - '0') * (place % 2 == 0 ? 10 : 1));
-        }
-        return pairs;
     }
 }
