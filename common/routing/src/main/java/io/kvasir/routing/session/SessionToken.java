@@ -1,7 +1,15 @@
 package io.kvasir.routing.session;
 
+import static io.kvasir.proto.internal.v1.SessionPosition.APPLIED_INDEX_FIELD_NUMBER;
+import static io.kvasir.proto.internal.v1.SessionPosition.EPOCH_FIELD_NUMBER;
+import static io.kvasir.proto.internal.v1.SessionPosition.PARTITION_FIELD_NUMBER;
+import static io.kvasir.proto.internal.v1.SessionToken.OVERFLOW_FIELD_NUMBER;
+import static io.kvasir.proto.internal.v1.SessionToken.POSITIONS_FIELD_NUMBER;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.partition.Epoch;
 import io.kvasir.model.partition.Partition;
@@ -24,6 +32,9 @@ public final class SessionToken {
 
     public static final SessionToken NONE = new SessionToken(List.of(), false);
 
+    /// A tag, a length, and three numbers with their tags.
+    private static final int ENTRY_BYTES_MAX = 2 + 3 * 11;
+
     /// One for each partition, oldest first.
     private final List<Position> positions;
 
@@ -43,6 +54,17 @@ public final class SessionToken {
             long lowest = Math.min(epochMin, other.epochMin);
             return new Position(
                     partition, index, lowest, lowest == 0 ? 0 : Math.max(epochMax, other.epochMax));
+        }
+
+        /// Writes a [SessionPosition] of the token, and returns the offset after it.
+        int write(byte[] bytes, int offset, long epoch) {
+            int start = offset + 2;
+            int end = writeNumber(bytes, start, PARTITION_FIELD_NUMBER, partition.value());
+            end = writeNumber(bytes, end, APPLIED_INDEX_FIELD_NUMBER, appliedIndex);
+            end = writeNumber(bytes, end, EPOCH_FIELD_NUMBER, epoch);
+            bytes[offset] = POSITIONS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            bytes[offset + 1] = (byte) (end - start);
+            return end;
         }
 
         boolean isOnlyAt(Epoch epoch) {
@@ -95,21 +117,32 @@ public final class SessionToken {
         }
     }
 
+    /// Encodes the token without builders, which would cost every response ten times its size.
     public ByteString toBytes() {
-        var wire = io.kvasir.proto.internal.v1.SessionToken.newBuilder().setOverflow(overflow);
+        byte[] bytes = new byte[2 * ENTRY_BYTES_MAX * positions.size() + 2];
+        int end = 0;
         for (int i = 0; i < positions.size(); i++) {
             Position position = positions.get(i);
-            SessionPosition.Builder entry =
-                    SessionPosition.newBuilder()
-                            .setPartition(position.partition().value())
-                            .setAppliedIndex(position.appliedIndex());
-            wire.addPositions(entry.setEpoch(position.epochMin()).build());
+            end = position.write(bytes, end, position.epochMin());
             // A range of epochs is two entries, which the reader merges.
             if (position.epochMax() != position.epochMin()) {
-                wire.addPositions(entry.setEpoch(position.epochMax()).build());
+                end = position.write(bytes, end, position.epochMax());
             }
         }
-        return wire.build().toByteString();
+        end = writeNumber(bytes, end, OVERFLOW_FIELD_NUMBER, overflow ? 1 : 0);
+        return UnsafeByteOperations.unsafeWrap(bytes, 0, end);
+    }
+
+    /// Writes a protobuf varint field unless it is 0, and returns the offset after it.
+    private static int writeNumber(byte[] bytes, int offset, int field, long value) {
+        int end = offset;
+        if (value != 0) {
+            bytes[end++] = (byte) (field << 3);
+        }
+        for (long rest = value; rest != 0; rest >>>= 7) {
+            bytes[end++] = (byte) (rest >>> 7 == 0 ? rest : rest | 0x80);
+        }
+        return end;
     }
 
     /// A token with the guarantees of both. The positions of `later` count as newer.
