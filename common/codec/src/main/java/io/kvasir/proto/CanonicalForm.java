@@ -25,12 +25,8 @@ public final class CanonicalForm {
 
     /// Returns the item's size by DynamoDB's rules, or -1 if the item must be decoded.
     public static int sizeOf(Bytes item) {
-        return sizeOf(ItemReader.of(item));
-    }
-
-    static int sizeOf(ItemReader item) {
         try {
-            return new CanonicalForm().elements(item, ValueType.M, 0);
+            return new CanonicalForm().elements(ItemReader.of(item), ValueType.M, 0);
         } catch (InvalidProtocolBufferException irregular) {
             return -1;
         }

@@ -14,11 +14,10 @@ import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.error.RequestFailure;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
-import io.kvasir.proto.OpaqueItems;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
+import io.kvasir.proto.internal.v1.RawExchangeRequest;
 import io.kvasir.proto.internal.v1.RawExchangeRequests;
-import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.wire.DataBackend;
@@ -189,9 +188,9 @@ final class Exchanges {
 
         /// An unparsable request is rejected without affecting the others.
         private void start(ByteString bytes) {
-            ExchangeRequest request;
+            RawExchangeRequest request;
             try {
-                request = OpaqueItems.parseRequest(bytes);
+                request = RawExchangeRequest.parseFrom(bytes);
             } catch (InvalidProtocolBufferException e) {
                 done(
                         RawExchangeReply.newBuilder()
@@ -207,7 +206,7 @@ final class Exchanges {
             try {
                 List<Long> ids =
                         UnknownFieldSet.parseFrom(bytes)
-                                .getField(ExchangeRequest.ID_FIELD_NUMBER)
+                                .getField(RawExchangeRequest.ID_FIELD_NUMBER)
                                 .getVarintList();
                 return ids.isEmpty() ? 0 : ids.getLast();
             } catch (InvalidProtocolBufferException e) {
@@ -215,7 +214,7 @@ final class Exchanges {
             }
         }
 
-        private void start(ExchangeRequest request) {
+        private void start(RawExchangeRequest request) {
             DataMethod<?, ?, ?> method = DataMethods.of(request);
             long millis = request.getTimeoutMs();
             long nanos =
@@ -231,9 +230,9 @@ final class Exchanges {
             /// Null if this router does not know it.
             private final @Nullable DataMethod<Q, ?, W> method;
 
-            private final ExchangeRequest request;
+            private final RawExchangeRequest request;
 
-            Request(@Nullable DataMethod<Q, ?, W> method, ExchangeRequest request) {
+            Request(@Nullable DataMethod<Q, ?, W> method, RawExchangeRequest request) {
                 this.method = method;
                 this.request = request;
             }
@@ -252,8 +251,7 @@ final class Exchanges {
                                     + request.getId()
                                     + " has a type that this router does not support");
                 }
-                Q fields = method.exchange().orElseThrow().getRequest().apply(request);
-                return method.rawHandler().handle(backend, fields, caller);
+                return method.exchange().orElseThrow().handler().handle(backend, request, caller);
             }
 
             @Override

@@ -178,16 +178,26 @@ class ExchangesTest {
             outer.getLBuilder().addElements(deep);
             deep = outer.build();
         }
-        PutItemRequest.Builder put = PutItemRequest.newBuilder();
-        put.getItemBuilder().putAttributes("deep", deep);
+        PutItemRequest.Builder put = PutItemRequest.newBuilder().setTable("Things");
+        // A put's item is parsed apart from its request, so it can be nested deeper.
+        var deeper = io.kvasir.proto.v1.AttributeValue.newBuilder();
+        deeper.getLBuilder().addElementsBuilder().getLBuilder().addElements(deep);
+        put.getItemBuilder().putAttributes("deep", deeper.build());
+        ExchangeRequest.Builder delete = ExchangeRequest.newBuilder().setId(3);
+        delete.getDeleteItemBuilder().getKeyBuilder().putAttributes("deep", deep);
         StreamObserver<ExchangeRequests> call = exchange();
-        call.onNext(message(get(1), ExchangeRequest.newBuilder().setId(2).setPutItem(put).build()));
-        await().atMost(WAIT).until(() -> held.size() == 1 && replies.size() == 1);
-        assertThat(replies.element().getId()).isEqualTo(2);
-        assertThat(Errors.fromWire(replies.element().getError()).code())
-                .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+        call.onNext(
+                message(
+                        get(1),
+                        ExchangeRequest.newBuilder().setId(2).setPutItem(put).build(),
+                        delete.build()));
+        await().atMost(WAIT).until(() -> held.size() == 1 && replies.size() == 2);
+        assertThat(replies).extracting(reply -> reply.getId()).containsExactlyInAnyOrder(2L, 3L);
+        assertThat(replies)
+                .extracting(reply -> Errors.fromWire(reply.getError()).code())
+                .containsOnly(ErrorCode.INVALID_ARGUMENT);
         held.element().complete(found());
-        await().atMost(WAIT).until(() -> replies.size() == 2);
+        await().atMost(WAIT).until(() -> replies.size() == 3);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.kvasir.proto.BufferedMarshaller;
 import io.kvasir.proto.Errors;
 import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
+import io.kvasir.proto.internal.v1.RawExchangeRequest;
 import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.routing.Caller;
@@ -48,8 +49,8 @@ public record DataMethod<Q, R, W extends Message>(
 
     /// The fields that hold a method's request and response in the messages of `Exchange`.
     public record ExchangeFields<Q, W>(
-            ExchangeRequest.RequestCase requestCase,
-            Function<ExchangeRequest, Q> getRequest,
+            RawExchangeRequest.RequestCase requestCase,
+            Handler<RawExchangeRequest, W> handler,
             BiFunction<ExchangeRequest.Builder, Q, ExchangeRequest.Builder> setRequest,
             BiFunction<RawExchangeReply.Builder, W, RawExchangeReply.Builder> setResponse) {}
 
@@ -117,7 +118,7 @@ public record DataMethod<Q, R, W extends Message>(
                 Optional.empty());
     }
 
-    private static <Q, A, R> Handler<Q, R> handler(
+    static <Q, A, R> Handler<Q, R> handler(
             Function<Q, ? extends DataRequest<A>> decoder, Function<A, R> encoder) {
         return (backend, request, caller) ->
                 backend.data().execute(decoder.apply(request), caller).thenApply(encoder);
@@ -155,11 +156,25 @@ public record DataMethod<Q, R, W extends Message>(
 
     /// Lets the `Exchange` call carry this method.
     DataMethod<Q, R, W> inExchange(
-            ExchangeRequest.RequestCase requestCase,
-            Function<ExchangeRequest, Q> getRequest,
+            RawExchangeRequest.RequestCase requestCase,
+            Function<RawExchangeRequest, Q> getRequest,
             BiFunction<ExchangeRequest.Builder, Q, ExchangeRequest.Builder> setRequest,
             BiFunction<RawExchangeReply.Builder, W, RawExchangeReply.Builder> setResponse) {
-        var fields = new ExchangeFields<>(requestCase, getRequest, setRequest, setResponse);
+        return rawInExchange(
+                requestCase,
+                (backend, request, caller) ->
+                        rawHandler.handle(backend, getRequest.apply(request), caller),
+                setRequest,
+                setResponse);
+    }
+
+    /// Like [#inExchange], for a method whose request has a raw type there.
+    DataMethod<Q, R, W> rawInExchange(
+            RawExchangeRequest.RequestCase requestCase,
+            Handler<RawExchangeRequest, W> exchanged,
+            BiFunction<ExchangeRequest.Builder, Q, ExchangeRequest.Builder> setRequest,
+            BiFunction<RawExchangeReply.Builder, W, RawExchangeReply.Builder> setResponse) {
+        var fields = new ExchangeFields<>(requestCase, exchanged, setRequest, setResponse);
         return new DataMethod<>(
                 name,
                 descriptor,

@@ -3,6 +3,8 @@ package io.kvasir.routing.wire;
 import io.grpc.MethodDescriptor;
 import io.kvasir.proto.internal.v1.RawBatchGetItemResponse;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
+import io.kvasir.proto.internal.v1.RawExchangeRequest;
+import io.kvasir.proto.internal.v1.RawExchangeRequest.RequestCase;
 import io.kvasir.proto.internal.v1.RawGetItemResponse;
 import io.kvasir.proto.internal.v1.RawPageResponse;
 import io.kvasir.proto.internal.v1.RawWriteItemResponse;
@@ -10,7 +12,6 @@ import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.proto.v1.DeleteItemRequest;
 import io.kvasir.proto.v1.ErrorDetail;
 import io.kvasir.proto.v1.ExchangeRequest;
-import io.kvasir.proto.v1.ExchangeRequest.RequestCase;
 import io.kvasir.proto.v1.ExecuteStatementRequest;
 import io.kvasir.proto.v1.ExecuteStatementResponse;
 import io.kvasir.proto.v1.ExecuteTransactionRequest;
@@ -49,9 +50,12 @@ public final class DataMethods {
                                     DataReplies::parsed,
                                     RawGetItemResponse.getDefaultInstance(),
                                     DataReplies::of)
-                            .inExchange(
+                            .rawInExchange(
                                     RequestCase.GET_ITEM,
-                                    ExchangeRequest::getGetItem,
+                                    DataMethod.handler(
+                                            (RawExchangeRequest raw) ->
+                                                    DataRequests.of(raw.getGetItem()),
+                                            DataReplies::of),
                                     ExchangeRequest.Builder::setGetItem,
                                     RawExchangeReply.Builder::setItem),
                     DataMethod.of(
@@ -63,9 +67,12 @@ public final class DataMethods {
                                     DataReplies::of)
                             .failureInResponse(
                                     PutItemRequest::getFailureInReply, DataMethods::failedWrite)
-                            .inExchange(
+                            .rawInExchange(
                                     RequestCase.PUT_ITEM,
-                                    ExchangeRequest::getPutItem,
+                                    DataMethod.handler(
+                                            (RawExchangeRequest raw) ->
+                                                    DataRequests.of(raw.getPutItem()),
+                                            DataReplies::of),
                                     ExchangeRequest.Builder::setPutItem,
                                     RawExchangeReply.Builder::setWrite),
                     DataMethod.of(
@@ -79,7 +86,7 @@ public final class DataMethods {
                                     UpdateItemRequest::getFailureInReply, DataMethods::failedWrite)
                             .inExchange(
                                     RequestCase.UPDATE_ITEM,
-                                    ExchangeRequest::getUpdateItem,
+                                    RawExchangeRequest::getUpdateItem,
                                     ExchangeRequest.Builder::setUpdateItem,
                                     RawExchangeReply.Builder::setWrite),
                     DataMethod.of(
@@ -93,7 +100,7 @@ public final class DataMethods {
                                     DeleteItemRequest::getFailureInReply, DataMethods::failedWrite)
                             .inExchange(
                                     RequestCase.DELETE_ITEM,
-                                    ExchangeRequest::getDeleteItem,
+                                    RawExchangeRequest::getDeleteItem,
                                     ExchangeRequest.Builder::setDeleteItem,
                                     RawExchangeReply.Builder::setWrite),
                     DataMethod.of(
@@ -108,7 +115,7 @@ public final class DataMethods {
                                     (request, limit) -> request.toBuilder().setLimit(limit).build())
                             .inExchange(
                                     RequestCase.QUERY,
-                                    ExchangeRequest::getQuery,
+                                    RawExchangeRequest::getQuery,
                                     ExchangeRequest.Builder::setQuery,
                                     RawExchangeReply.Builder::setPage),
                     DataMethod.of(
@@ -153,7 +160,7 @@ public final class DataMethods {
                                                     .build())
                             .inExchange(
                                     RequestCase.TRANSACT_WRITE,
-                                    ExchangeRequest::getTransactWrite,
+                                    RawExchangeRequest::getTransactWrite,
                                     ExchangeRequest.Builder::setTransactWrite,
                                     RawExchangeReply.Builder::setTransaction),
                     DataMethod.of(
@@ -210,7 +217,7 @@ public final class DataMethods {
     }
 
     /// Returns the method of a request in an `Exchange` call, or null if its type is unknown.
-    public static @Nullable DataMethod<?, ?, ?> of(ExchangeRequest request) {
+    public static @Nullable DataMethod<?, ?, ?> of(RawExchangeRequest request) {
         return BY_CASE.get(request.getRequestCase());
     }
 

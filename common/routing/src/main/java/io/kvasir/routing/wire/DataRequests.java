@@ -1,11 +1,16 @@
 package io.kvasir.routing.wire;
 
+import com.google.protobuf.ByteString;
+import io.kvasir.model.Bytes;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.vector.PackedVector;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.MessageLimits;
+import io.kvasir.proto.internal.v1.RawGetItemRequest;
+import io.kvasir.proto.internal.v1.RawPutItemRequest;
 import io.kvasir.proto.v1.AttributeValue;
 import io.kvasir.proto.v1.BatchGetItemRequest;
 import io.kvasir.proto.v1.BatchWriteItemRequest;
@@ -33,6 +38,7 @@ import io.kvasir.routing.request.Substitutions;
 import io.kvasir.routing.request.UpdateItem;
 import io.kvasir.routing.request.WriteOptions;
 import io.kvasir.routing.session.SessionToken;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -63,6 +69,34 @@ public final class DataRequests {
                         wire.getReturnItemOnConditionFailure(),
                         wire.getClientRequestToken(),
                         wire.getExactCapacityUnits()));
+    }
+
+    static GetItem of(RawGetItemRequest wire) {
+        return new GetItem(
+                new TableName(wire.getTable()),
+                ItemCodec.decode(merged(wire.getKeyList())),
+                read(wire.getOptions()),
+                wire.getProjectionExpression(),
+                new Substitutions(wire.getExpressionAttributeNamesMap(), Map.of()));
+    }
+
+    static PutItem of(RawPutItemRequest wire) {
+        return new PutItem(
+                new TableName(wire.getTable()),
+                EncodedItem.received(merged(wire.getItemList())),
+                new WriteOptions(
+                        wire.getConditionExpression(),
+                        substitutions(
+                                wire.getExpressionAttributeNamesMap(),
+                                wire.getExpressionAttributeValuesMap()),
+                        returnValues(wire.getReturnValues()),
+                        wire.getReturnItemOnConditionFailure(),
+                        wire.getClientRequestToken(),
+                        wire.getExactCapacityUnits()));
+    }
+
+    private static Bytes merged(List<ByteString> parts) {
+        return BackingArray.of(parts.size() == 1 ? parts.getFirst() : ByteString.copyFrom(parts));
     }
 
     public static UpdateItem of(UpdateItemRequest wire) {

@@ -29,7 +29,6 @@ import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.WriteOperation;
-import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.routing.request.EncodedItem;
 import io.kvasir.testkit.Seeds;
 import io.kvasir.testkit.ValueGenerator;
@@ -141,43 +140,6 @@ class ItemEncodingTest {
         ByteString range = UnsafeByteOperations.unsafeWrap(padded, 1, item.size());
         assertThat(BackingArray.reader(range).array()).isSameAs(padded);
         assertThat(json(range)).isEqualTo(json(item));
-    }
-
-    @Test
-    void parsesRequestsLikeGeneratedButLeavesItemsEncoded() throws InvalidProtocolBufferException {
-        Item item = item(new Random(1)).with("pad", AttributeValue.of("x".repeat(3000)));
-        ExchangeRequest.Builder request = ExchangeRequest.newBuilder().setId(7).setTimeoutMs(8);
-        request.getPutItemBuilder()
-                .setTable("Things")
-                .setItem(ItemCodec.toWire(item))
-                .setClientRequestToken("t");
-        ByteString put = request.build().toByteString();
-        ByteString get = field(ExchangeRequest.GET_ITEM_FIELD_NUMBER, name("Things"));
-        ByteString more =
-                field(
-                        ExchangeRequest.PUT_ITEM_FIELD_NUMBER,
-                        field(2, ItemCodec.toBytes(Item.of("more", AttributeValue.of(1)))));
-
-        var opaque = OpaqueItems.parseRequest(put).getPutItem().getItem();
-
-        assertThat(opaque.getAttributesCount()).isZero();
-        assertThat(ItemCodec.fromWire(opaque)).isEqualTo(item);
-        for (ByteString bytes :
-                List.of(put, get, put.concat(get), get.concat(put), put.concat(more))) {
-            assertThat(OpaqueItems.parseRequest(bytes).toByteString())
-                    .isEqualTo(ExchangeRequest.parseFrom(bytes).toByteString());
-        }
-    }
-
-    @Test
-    void leavesASmallItemEncodedOnlyIfItIsCanonical() throws InvalidProtocolBufferException {
-        ByteString item = ItemCodec.toBytes(Item.of("a", AttributeValue.of("x".repeat(500))));
-        ByteString put = field(ExchangeRequest.PUT_ITEM_FIELD_NUMBER, field(2, item));
-        assertThat(OpaqueItems.isOpaque(OpaqueItems.parseRequest(put).getPutItem().getItem()))
-                .isTrue();
-        ByteString notUtf8 = put.substring(0, put.size() - 1).concat(ByteString.fromHex("ff"));
-        assertThatThrownBy(() -> OpaqueItems.parseRequest(notUtf8))
-                .isInstanceOf(InvalidProtocolBufferException.class);
     }
 
     @Test
