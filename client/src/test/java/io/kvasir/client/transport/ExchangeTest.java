@@ -3,6 +3,7 @@ package io.kvasir.client.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ClientInterceptor;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
@@ -301,7 +302,7 @@ class ExchangeTest {
 
     private static GetItemResponse reply(String table) {
         return GetItemResponse.newBuilder()
-                .setInfo(ReplyInfo.newBuilder().putCapacityUnitsByTable(table, 1))
+                .setInfo(ReplyInfo.newBuilder().setSessionToken(ByteString.copyFromUtf8(table)))
                 .build();
     }
 
@@ -310,10 +311,8 @@ class ExchangeTest {
         return ((CallResult.Responded<GetItemResponse>) result.join())
                 .reply()
                 .getInfo()
-                .getCapacityUnitsByTableMap()
-                .keySet()
-                .iterator()
-                .next();
+                .getSessionToken()
+                .toStringUtf8();
     }
 
     private static CallResult.Failed<GetItemResponse> failed(

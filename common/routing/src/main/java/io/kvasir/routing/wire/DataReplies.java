@@ -9,6 +9,7 @@ import io.kvasir.proto.internal.v1.RawBatchGetItemResponse;
 import io.kvasir.proto.internal.v1.RawGetItemResponse;
 import io.kvasir.proto.internal.v1.RawItemsOfTable;
 import io.kvasir.proto.internal.v1.RawPageResponse;
+import io.kvasir.proto.internal.v1.RawReplyInfo;
 import io.kvasir.proto.internal.v1.RawWriteItemResponse;
 import io.kvasir.proto.v1.BatchGetItemResponse;
 import io.kvasir.proto.v1.BatchWriteItemRequest;
@@ -40,14 +41,14 @@ public final class DataReplies {
 
     public static RawGetItemResponse of(GetReply reply) {
         RawGetItemResponse.Builder wire =
-                RawGetItemResponse.newBuilder().setInfo(info(reply.info()));
+                RawGetItemResponse.newBuilder().setInfo(rawInfo(reply.info()));
         reply.item().ifPresent(item -> wire.setItem(StoredForm.plain(item.bytes())));
         return wire.build();
     }
 
     public static RawWriteItemResponse of(WriteReply reply) {
         RawWriteItemResponse.Builder wire =
-                RawWriteItemResponse.newBuilder().setInfo(info(reply.info()));
+                RawWriteItemResponse.newBuilder().setInfo(rawInfo(reply.info()));
         reply.attributes().ifPresent(item -> wire.setAttributes(StoredForm.plain(item.bytes())));
         return wire.build();
     }
@@ -57,7 +58,7 @@ public final class DataReplies {
                 RawPageResponse.newBuilder()
                         .setCount(page.count())
                         .setScannedCount(page.scannedCount())
-                        .setInfo(info(page.info()));
+                        .setInfo(rawInfo(page.info()));
         page.items().forEach(item -> wire.addItems(StoredForm.plain(item.bytes())));
         page.lastEvaluatedKey().ifPresent(key -> wire.setLastEvaluatedKey(ItemCodec.toWire(key)));
         return wire.build();
@@ -187,6 +188,15 @@ public final class DataReplies {
             wire.setSessionToken(info.session().toBytes());
         }
         return wire.build();
+    }
+
+    private static RawReplyInfo rawInfo(ReplyInfo info) {
+        return RawReplyInfo.newBuilder()
+                .setSessionToken(info.session().toBytes())
+                .setStalenessMs(info.stalenessMillis())
+                .setCapacityUnits(info.capacityUnits())
+                .setCached(info.cached())
+                .build();
     }
 
     private static Consistency consistency(io.kvasir.routing.request.ReadOptions options) {

@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.kvasir.proto.internal.v1.RawExchangeRequest;
 import io.kvasir.proto.internal.v1.RawGetItemRequest;
 import io.kvasir.proto.internal.v1.RawPutItemRequest;
+import io.kvasir.proto.internal.v1.RawReplyInfo;
 import io.kvasir.proto.v1.AttributeValue;
 import io.kvasir.proto.v1.Consistency;
 import io.kvasir.proto.v1.DataGrpc;
@@ -17,6 +18,7 @@ import io.kvasir.proto.v1.ExchangeRequest;
 import io.kvasir.proto.v1.GetItemRequest;
 import io.kvasir.proto.v1.Item;
 import io.kvasir.proto.v1.PutItemRequest;
+import io.kvasir.proto.v1.ReplyInfo;
 import io.kvasir.proto.v1.ReturnValues;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,13 @@ class DataMethodsTest {
                 .isEqualTo(fields(GetItemRequest.getDescriptor()));
         assertThat(fields(RawPutItemRequest.getDescriptor()))
                 .isEqualTo(fields(PutItemRequest.getDescriptor()));
+    }
+
+    @Test
+    void rawReplyInfoOmitsOnlyTheMap() {
+        assertThat(fields(ReplyInfo.getDescriptor()))
+                .filteredOn(field -> !field.endsWith("capacity_units_by_table"))
+                .isEqualTo(fields(RawReplyInfo.getDescriptor()));
     }
 
     @Test
