@@ -16,6 +16,7 @@ import io.kvasir.jobs.TableJobStore;
 import io.kvasir.jobs.backup.Backups;
 import io.kvasir.jobs.backup.MountedDirectory;
 import io.kvasir.jobs.backup.Rewinds;
+import io.kvasir.jobs.bulk.AbandonedUpdates;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJobs;
 import io.kvasir.jobs.bulk.BulkRights;
@@ -258,6 +259,7 @@ final class JobServices {
         JobHandler handler = bulk.handler(this::rights);
         BulkJobs.KINDS.forEach(kind -> runner.register(kind, Integer.MAX_VALUE, handler));
         measureJobs();
+        parts.add(AbandonedUpdates.watch(bulk, core));
         // Closed first, so that no job outlives what it uses.
         parts.add(runner).start();
     }

@@ -11,6 +11,7 @@ import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.Jobs;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.MemoryJobStore;
+import io.kvasir.jobs.bulk.AbandonedUpdates;
 import io.kvasir.jobs.bulk.BulkContext;
 import io.kvasir.jobs.bulk.BulkJob;
 import io.kvasir.jobs.bulk.BulkJobs;
@@ -25,6 +26,7 @@ import io.kvasir.model.item.Item;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
 import io.kvasir.model.table.managed.BulkBatch;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.v1.BulkOperation;
 import io.kvasir.proto.v1.StartBulkDeleteRequest;
 import io.kvasir.proto.v1.StartBulkUpdateRequest;
@@ -43,6 +45,7 @@ import io.kvasir.routing.request.WriteOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -262,6 +265,26 @@ class BulkUpdatesTest {
 
         assertThat(counts(finish(job))).isEqualTo("CANCELLED 16 0 0");
         assertThat(isOpen).isFalse();
+    }
+
+    @Test
+    void listedUpdatesWithoutARunningJobAreClosedAlthoughOneCallFails() {
+        String ended = finish(bulk.cancel(start("all_items:true" + ADD))).getId();
+        String running = start("all_items:true" + ADD).id();
+        String lost = "00000000000001-0123abcd";
+        var listing = ClusterCodec.toWire(cluster.cached(NAME).orElseThrow()).toBuilder();
+        listing.getManagedBuilder().addAllBulkUpdates(List.of(ended, running, lost));
+        List<String> closed = new ArrayList<>();
+
+        AbandonedUpdates.check(
+                bulk,
+                List.of(ClusterCodec.fromWire(listing.build())),
+                (_, id) -> {
+                    closed.add(id);
+                    throw new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, "injected");
+                });
+
+        assertThat(closed).containsExactly(ended, lost);
     }
 
     @Test
