@@ -91,7 +91,13 @@ public final class RewindCommand extends SelectingCommand {
                     "--undo reverts a whole rewind, and takes neither a selection nor --dry-run");
         }
         Deadline end = limit.start();
-        if (!confirmation.isGiven(screen, "Undo rewind " + id + " of table " + table + "?")) {
+        if (!confirmation.isGiven(
+                screen,
+                "Undo rewind "
+                        + id
+                        + " of table "
+                        + table
+                        + "? Items that it deleted come back, even if a client has deleted them again.")) {
             return 1;
         }
         try (KvasirClient client = connection.open()) {

@@ -52,6 +52,18 @@ final class RewindOutput {
                                             : ":"));
             report.getSkippedKeysList().forEach(key -> out.println("  " + shown(key)));
         }
+        printUndoNotes(screen, job);
+    }
+
+    private static void printUndoNotes(Screen screen, BulkOperation job) {
+        RewindReport report = job.getRewind();
+        if (job.getKind() == BulkOperation.Kind.UNDO_REWIND && report.getRecreatedItems() > 0) {
+            screen.err()
+                    .println(
+                            "warning: put back "
+                                    + Plural.of(report.getRecreatedItems(), "item")
+                                    + " that the rewind had deleted, including any that a client has deleted again since; repeat such deletions");
+        }
         if (job.getKind() == BulkOperation.Kind.REWIND
                 && !job.getDryRun()
                 && job.getEndTimeMs() > 0
