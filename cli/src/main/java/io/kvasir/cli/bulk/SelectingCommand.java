@@ -71,7 +71,7 @@ abstract class SelectingCommand implements Callable<Integer> {
             names = "--max-write-units",
             paramLabel = "N",
             description =
-                    "Use at most N write units per second, and N read units to read the table (default: no limit).")
+                    "Use at most N write units per second, and N read units to read the live table (default: no limit).")
     long maxWriteUnits;
 
     @Option(names = "--no-wait", description = "Return once the operation has started.")

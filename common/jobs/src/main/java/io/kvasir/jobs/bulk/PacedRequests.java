@@ -1,5 +1,6 @@
 package io.kvasir.jobs.bulk;
 
+import com.google.common.math.LongMath;
 import io.kvasir.jobs.Lease;
 import io.kvasir.jobs.transfer.TransferRecords;
 import io.kvasir.model.batch.BatchScope;
@@ -74,6 +75,21 @@ final class PacedRequests {
         return Duration.ofNanos(Math.max(0, nextReadNanos - context.nanos().getAsLong()));
     }
 
+    /// The bytes that the rate allows to read in a second.
+    long readBytesPerSecond() {
+        return LongMath.saturatedMultiply(unitsPerSecond, READ_UNIT_BYTES);
+    }
+
+    /// The time from which a read that begins now counts.
+    long readStartNanos() {
+        return context.nanos().getAsLong() + readPause().toNanos();
+    }
+
+    void countRead(long startNanos, long bytes) {
+        long units = Math.ceilDiv(bytes, READ_UNIT_BYTES);
+        nextReadNanos = startNanos + (long) (units * 1e9 / unitsPerSecond);
+    }
+
     /// The most writes that may be in flight together.
     int waveWritesMax() {
         // A failed condition may return a whole item, so those waves stay small.
@@ -91,11 +107,10 @@ final class PacedRequests {
     }
 
     Page read(DataRequest<Page> request) throws InterruptedException {
-        long start = context.nanos().getAsLong() + readPause().toNanos();
+        long start = readStartNanos();
         return switch (execute(List.of(request)).getFirst()) {
             case Outcome.Done<Page>(Page page) -> {
-                long units = Math.ceilDiv(page.scannedBytes(), READ_UNIT_BYTES);
-                nextReadNanos = start + (long) (units * 1e9 / unitsPerSecond);
+                countRead(start, page.scannedBytes());
                 yield page;
             }
             case Outcome.Rejected<Page>(RequestFailure failure) ->

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +60,10 @@ final class RewindBatches implements BatchSource {
 
     private static final int BATCH_BYTES_MAX = 4 << 20;
 
-    /// Ends a batch that selects little, so that the job shows progress and can be cancelled.
+    /// These end a batch that selects little, so that the job shows progress and can be cancelled.
     private static final int BATCH_KEYS_MAX = 20_000;
+
+    private static final int BATCH_READ_BYTES_MAX = 32 << 20;
 
     private static final int EXAMPLES_PER_ACTION_MAX = 3;
     private static final int SKIPPED_KEYS_MAX = 100;
@@ -75,6 +78,7 @@ final class RewindBatches implements BatchSource {
     private final BulkState.Builder state;
     private final PacedRequests requests;
     private final Rewinds rewinds;
+    private final BiFunction<RewindState, Table, Cursor<RewindStep>> plans;
     private final Supplier<Deadline> deadlines;
     private final PacedFill fill;
     private final List<RewindStep> batch = new ArrayList<>();
@@ -88,10 +92,12 @@ final class RewindBatches implements BatchSource {
             BulkState.Builder state,
             PacedRequests requests,
             Rewinds rewinds,
+            BiFunction<RewindState, Table, Cursor<RewindStep>> plans,
             Supplier<Deadline> deadlines) {
         this.state = state;
         this.requests = requests;
         this.rewinds = rewinds;
+        this.plans = plans;
         this.deadlines = deadlines;
         this.fill = new PacedFill((records, _) -> send(records), deadlines);
     }
@@ -114,15 +120,25 @@ final class RewindBatches implements BatchSource {
         Cursor<RewindStep> rest = steps(table);
         RewindState.Builder rewind = state.getRewindBuilder();
         boolean isDry = rewind.getRequest().getDryRun();
+        // Other jobs read only the archive.
+        boolean scansTable = isDry && !rewind.hasStart();
+        long readMax =
+                Math.min(
+                        BATCH_READ_BYTES_MAX,
+                        scansTable ? requests.readBytesPerSecond() : Long.MAX_VALUE);
+        long startNanos = requests.readStartNanos();
+        long read = 0;
         int keys = 0;
         for (long bytes = 0;
                 batch.size() < limit
                         && bytes < BATCH_BYTES_MAX
+                        && read < readMax
                         && keys < BATCH_KEYS_MAX
                         && rest.hasNext();
                 keys++) {
             RewindStep step = rest.next();
             rewind.setPendingUntil(step.key());
+            read += step.bytes();
             if (isDry && step instanceof RewindStep.Write write) {
                 countChanged(table, write);
             } else if (!(step instanceof RewindStep.Keep)) {
@@ -130,11 +146,18 @@ final class RewindBatches implements BatchSource {
                 bytes += step instanceof RewindStep.Write write ? write.bytes() : 0;
             }
         }
+        if (scansTable) {
+            requests.countRead(startNanos, read);
+        }
         if (batch.isEmpty()) {
             rewind.setAfter(rewind.getPendingUntil());
         }
         rewind.setExhausted(!rest.hasNext());
         state.setRead(state.getRead() + keys).setPending(batch.size());
+        estimateProgress(rewind);
+    }
+
+    private void estimateProgress(RewindState.Builder rewind) {
         if (!rewind.getRequest().hasKeyConditionExpression()) {
             long total = 1L << Integer.SIZE;
             state.setDone(
@@ -149,7 +172,7 @@ final class RewindBatches implements BatchSource {
 
     private Cursor<RewindStep> steps(Table table) {
         if (steps == null) {
-            steps = RewindPlan.open(rewinds, state.getRewind(), table, deadlines);
+            steps = plans.apply(state.getRewind(), table);
         }
         return steps;
     }

@@ -1,5 +1,6 @@
 package io.kvasir.jobs.bulk;
 
+import io.grpc.Deadline;
 import io.kvasir.jobs.Job;
 import io.kvasir.jobs.JobHandler;
 import io.kvasir.jobs.JobResult;
@@ -22,6 +23,7 @@ import io.kvasir.routing.Caller;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The facade of rewinds and their undos. They are bulk operations, so [BulkJobs] lists, describes
 /// and cancels them. Methods block and fail like those of that class.
@@ -149,6 +151,7 @@ public final class RewindJobs {
                 return JobResult.again(POLL);
             }
             try {
+                Supplier<Deadline> deadlines = () -> lease.caller().deadline();
                 // The writes are no item requests, and so need no turns.
                 JobResult result =
                         new BulkRun(context, lease, access, new Semaphore(0))
@@ -157,7 +160,10 @@ public final class RewindJobs {
                                                 batches,
                                                 requests,
                                                 rewinds,
-                                                () -> lease.caller().deadline()));
+                                                (rewind, table) ->
+                                                        RewindPlan.open(
+                                                                rewinds, rewind, table, deadlines),
+                                                deadlines));
                 release(state);
                 return result;
             } finally {

@@ -97,7 +97,8 @@ final class RewindPlan {
         return isSelected
                 ? new RewindStep.Write(
                         change.key(), change.oldItem(), change.newItem(), OptionalLong.empty())
-                : new RewindStep.Keep(change.key());
+                : new RewindStep.Keep(
+                        change.key(), RewindStep.larger(stored.oldItem(), stored.newItem()));
     }
 
     /// An expired item counts as absent. Otherwise a rewind would put back all that TTL has deleted
@@ -126,7 +127,7 @@ final class RewindPlan {
         if (changes.hasNext()
                 && changes.peek().getKey().equals(write.getKey())
                 && changes.peek().getVersion() > write.getVersion()) {
-            return new RewindStep.Skip(write.getKey());
+            return new RewindStep.Skip(write.getKey(), write.getItem().size());
         }
         return new RewindStep.Write(
                 write.getKey(),

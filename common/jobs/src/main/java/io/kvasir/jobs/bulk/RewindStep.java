@@ -11,11 +11,14 @@ sealed interface RewindStep {
     /// The global key without the keyspace.
     ByteString key();
 
+    /// The encoded size of the larger state.
+    int bytes();
+
     /// The item is unchanged, or not selected.
-    record Keep(ByteString key) implements RewindStep {}
+    record Keep(ByteString key, int bytes) implements RewindStep {}
 
     /// The item is known to have changed since the rewind that is being undone.
-    record Skip(ByteString key) implements RewindStep {}
+    record Skip(ByteString key, int bytes) implements RewindStep {}
 
     /// @param wanted empty to delete the item
     /// @param replaced in a rewind, the item at the job's start, for the journal
@@ -36,11 +39,13 @@ sealed interface RewindStep {
                     : Action.RECREATE;
         }
 
-        /// The encoded size of the larger state.
-        int bytes() {
-            return Math.max(
-                    wanted.map(ByteString::size).orElse(0),
-                    replaced.map(ByteString::size).orElse(0));
+        @Override
+        public int bytes() {
+            return larger(wanted, replaced);
         }
+    }
+
+    static int larger(Optional<ByteString> one, Optional<ByteString> other) {
+        return Math.max(one.map(ByteString::size).orElse(0), other.map(ByteString::size).orElse(0));
     }
 }
