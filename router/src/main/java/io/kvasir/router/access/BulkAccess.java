@@ -90,7 +90,7 @@ public record BulkAccess(RequestGuard guard) implements BulkRights {
         if (job.hasPut()) {
             guard.check(on(PUT, table).optimistic(), Optional.of(table));
         } else if (job.hasRewind()) {
-            new RewindAccess(guard).requireOn(table, job.getRewind().getRequest().getDryRun());
+            new RewindAccess(guard).requireRunning(job.getRewind(), table);
         } else {
             requireSelected(SelectingRequest.of(job), table);
         }

@@ -95,9 +95,21 @@ public final class CopyAccess {
     public void requireRestoreFrom(RestoreSource from, Resource named) {
         String action = restoreAction(from);
         String id = from.getBackupId();
-        Source source = id.isEmpty() ? pointInTime(action, from) : backup(action, named, id);
+        requireRestoreFrom(
+                from, id.isEmpty() ? pointInTime(action, from) : backup(action, named, id));
+    }
+
+    /// The same for a source that is already resolved. It does not read the archive.
+    void requireRestoreFrom(RestoreSource from, Table archived) {
+        requireRestoreFrom(from, source(archived));
+    }
+
+    private void requireRestoreFrom(RestoreSource from, Source source) {
+        String id = from.getBackupId();
         requireReadable(
-                action, id.isEmpty() ? source.table : source.table.child("backup", id), source);
+                restoreAction(from),
+                id.isEmpty() ? source.table : source.table.child("backup", id),
+                source);
     }
 
     public void requireExport(RestoreSource from, String archive, String prefix) {

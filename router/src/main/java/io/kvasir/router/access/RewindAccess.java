@@ -5,7 +5,9 @@ import io.kvasir.model.error.ErrorCode;
 import io.kvasir.model.error.RequestFailedException;
 import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
 import io.kvasir.proto.internal.v1.BulkState;
+import io.kvasir.proto.internal.v1.RewindState;
 import io.kvasir.proto.v1.CreateBackupRequest;
 import io.kvasir.proto.v1.StartRewindRequest;
 import io.kvasir.routing.Caller;
@@ -40,7 +42,18 @@ public record RewindAccess(RequestGuard guard) {
                 isDryRun);
     }
 
-    void requireOn(Table table, boolean isDryRun) {
+    /// Requires what a running job needs. An undo has no source.
+    void requireRunning(RewindState job, Table table) {
+        StartRewindRequest request = job.getRequest();
+        if (request.hasSource()) {
+            guard.copies()
+                    .requireRestoreFrom(
+                            request.getSource(), ClusterCodec.fromWire(job.getTarget().getTable()));
+        }
+        requireOn(table, request.getDryRun());
+    }
+
+    private void requireOn(Table table, boolean isDryRun) {
         Resource resource = Resource.of(table.name());
         for (String action :
                 isDryRun ? List.of("Scan") : List.of("PutItem", "DeleteItem", "Scan")) {

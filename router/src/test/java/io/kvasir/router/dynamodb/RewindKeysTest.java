@@ -1,13 +1,17 @@
 package io.kvasir.router.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Deadline;
 import io.kvasir.access.audit.AuditLevel;
 import io.kvasir.access.audit.AuditLog;
 import io.kvasir.access.policy.Account;
 import io.kvasir.access.user.Users;
+import io.kvasir.model.table.Table;
 import io.kvasir.model.table.TableName;
+import io.kvasir.proto.ClusterCodec;
+import io.kvasir.proto.internal.v1.BulkOwner;
 import io.kvasir.proto.internal.v1.BulkState;
 import io.kvasir.router.access.AccessControl;
 import io.kvasir.router.access.BulkAccess;
@@ -24,12 +28,15 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests of who sees the keys that a rewind reports.
+/// Tests of who sees the keys that a rewind reports, and of the rights that it needs to go on.
 class RewindKeysTest {
 
     private static final String USER =
@@ -81,6 +88,36 @@ class RewindKeysTest {
 
     private boolean sees(String user, BulkState.Builder job) {
         return new RewindAccess(guard(user)).maySeeKeys(job.build());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', RestoreTableToPointInTime, @T",
+        "01798761600000-5f3c9a1e, RestoreTableFromBackup, @T/backup/01798761600000-5f3c9a1e"
+    })
+    void runningRewindNeedsItsSourceButAnUndoDoesNot(
+            String backup, String action, String resource) {
+        Table live = table.endpoint().cluster().cached(new TableName("tab")).orElseThrow();
+        BulkState.Builder job = BulkState.newBuilder();
+        job.getRewindBuilder().getTargetBuilder().setTable(ClusterCodec.toWire(live));
+        BulkState undo = job.build();
+        job.getRewindBuilder().getRequestBuilder().getSourceBuilder().setBackupId(backup);
+        BulkOwner ann = BulkOwner.newBuilder().setAccessKeyId("ann-key").build();
+        Consumer<BulkState> batch =
+                state ->
+                        BulkAccess.rights(Optional.of(table.control()), ann)
+                                .requireTable(state, live);
+        String onTable = "{Effect:'Allow',Action:['dynamodb:*Item','dynamodb:Scan'],Resource:'@T'}";
+
+        table.grant(
+                onTable
+                        + ",{Effect:'Allow',Action:'dynamodb:%s',Resource:'%s'}"
+                                .formatted(action, resource));
+        batch.accept(job.build());
+
+        table.grant(onTable);
+        batch.accept(undo);
+        assertThatThrownBy(() -> batch.accept(job.build())).hasMessageContaining(action);
     }
 
     @Test
