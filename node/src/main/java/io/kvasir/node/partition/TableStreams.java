@@ -211,7 +211,13 @@ public record TableStreams(List<StreamRule> all, long trimmed, int lastTrimmedCh
         TableStreams ofLeft = known(left, table);
         TableStreams ofRight = known(right, table);
         KeyRange whole = new KeyRange(left.range().start(), right.range().end());
-        return new TableStreams(rules.streams().all, Math.max(ofLeft.trimmed, ofRight.trimmed))
+        // One side's count says nothing about the other's changes of the same version.
+        int lastChanges =
+                ofLeft.all.isEmpty() || ofRight.all.isEmpty()
+                        ? ofLeft.lastTrimmedChanges + ofRight.lastTrimmedChanges
+                        : 0;
+        return new TableStreams(
+                        rules.streams().all, Math.max(ofLeft.trimmed, ofRight.trimmed), lastChanges)
                 .map(rule ->
                         rule.with(
                                 joined(

@@ -351,6 +351,21 @@ class TableStreamsTest {
     }
 
     @Test
+    void mergeKeepsTheCountOfTheLastTrimmedChangesUnlessBothSidesHoldTheTable() {
+        order(replica, rules(1, stream(1, StreamView.KEYS_ONLY, false)));
+        long bound = put(item("red")).getFirst().version() + 1;
+        replica.log(
+                TableStreams.trim(replica.state, TABLE, 0, bound, 1, replica.store::get), ++clock);
+
+        merge(replica, split(replica, KEYS.end(), 7));
+        assertThat(streams().lastTrimmedChanges()).isOne();
+        merge(replica, split(replica, KEYS.start(), 8));
+        assertThat(streams().lastTrimmedChanges()).isOne();
+        merge(replica, split(replica, key(0x50), 9));
+        assertThat(streams().lastTrimmedChanges()).isZero();
+    }
+
+    @Test
     void trimsChangesPastRetentionExceptTheLast() {
         order(replica, rules(1, stream(1, StreamView.KEYS_ONLY, false)));
         ShardSpan whole = open(replica).getFirst();
