@@ -57,8 +57,7 @@ public final class BufferedMarshaller<T extends Message> implements Marshaller<T
             if (length < message.getSerializedSize()) {
                 return (int) transferTo(target);
             }
-            byte[] free = ScratchBuffers.take();
-            byte[] buffer = free.length < length ? new byte[2 * length] : free;
+            byte[] buffer = ScratchBuffers.take(length);
             message.writeTo(CodedOutputStream.newInstance(buffer, 0, length));
             target.write(buffer, 0, length);
             ScratchBuffers.giveBack(buffer);

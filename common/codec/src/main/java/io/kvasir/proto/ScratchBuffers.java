@@ -18,8 +18,14 @@ public final class ScratchBuffers {
     private ScratchBuffers() {}
 
     public static byte[] take() {
+        return take(0);
+    }
+
+    public static byte[] take(int bytesMin) {
         byte[] free = FREE.getAndSet(slot(), null);
-        return free == null ? new byte[FIRST_BYTES] : free;
+        return free == null || free.length < bytesMin
+                ? new byte[Math.max(FIRST_BYTES, 2 * bytesMin)]
+                : free;
     }
 
     /// @param buffer any array that the caller no longer uses

@@ -4,12 +4,10 @@ import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.kvasir.proto.BufferedMarshaller;
 import io.kvasir.proto.Marshalling;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
-import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.proto.v1.DataGrpc;
 import io.kvasir.routing.DataPlane;
 import io.kvasir.routing.wire.DataBackend;
@@ -59,8 +57,7 @@ public final class DataService implements BindableService, AutoCloseable {
         methods.add(
                 ServerMethodDefinition.create(
                         DataGrpc.getExchangeMethod().toBuilder(
-                                        ProtoUtils.marshaller(
-                                                RawExchangeRequests.getDefaultInstance()),
+                                        new ExchangeBatch.Parser(),
                                         new BufferedMarshaller<>(
                                                 RawExchangeReplies.getDefaultInstance()))
                                 .build(),

@@ -17,13 +17,11 @@ import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.internal.v1.RawExchangeReplies;
 import io.kvasir.proto.internal.v1.RawExchangeReply;
 import io.kvasir.proto.internal.v1.RawExchangeRequest;
-import io.kvasir.proto.internal.v1.RawExchangeRequests;
 import io.kvasir.router.limit.UnsentResponses;
 import io.kvasir.routing.Caller;
 import io.kvasir.routing.wire.DataBackend;
 import io.kvasir.routing.wire.DataMethod;
 import io.kvasir.routing.wire.DataMethods;
-import io.kvasir.runtime.limit.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -65,7 +63,7 @@ final class Exchanges {
     }
 
     /// Accepts a call.
-    StreamObserver<RawExchangeRequests> begin(StreamObserver<RawExchangeReplies> replies) {
+    StreamObserver<ExchangeBatch> begin(StreamObserver<RawExchangeReplies> replies) {
         Exchange exchange = new Exchange((ServerCallStreamObserver<RawExchangeReplies>) replies);
         open.add(exchange);
         return exchange;
@@ -78,7 +76,7 @@ final class Exchanges {
 
     private record Unsent(RawExchangeReply reply, UnsentResponses.Reservation memory) {}
 
-    private final class Exchange implements StreamObserver<RawExchangeRequests> {
+    private final class Exchange implements StreamObserver<ExchangeBatch> {
         private final ServerCallStreamObserver<RawExchangeReplies> call;
         private final ResponseAccounting.Client client = ResponseAccounting.CLIENT.get();
         private final ArrayDeque<Unsent> done = new ArrayDeque<>();
@@ -111,14 +109,14 @@ final class Exchanges {
         }
 
         @Override
-        public void onNext(RawExchangeRequests requests) {
+        public void onNext(ExchangeBatch requests) {
             int count;
             synchronized (this) {
-                pending += requests.getRequestsCount();
+                pending += requests.size();
                 paused = pending > IN_FLIGHT_MAX;
                 count = pending;
             }
-            if (isLarge(requests)) {
+            if (requests.isLarge()) {
                 Thread.ofVirtual()
                         .uncaughtExceptionHandler((_, fault) -> abort(fault))
                         .start(Context.current().wrap(() -> startAll(requests, count)));
@@ -127,21 +125,13 @@ final class Exchanges {
             }
         }
 
-        private static boolean isLarge(RawExchangeRequests requests) {
-            long largest = 0;
-            long total = 0;
-            for (int i = 0; i < requests.getRequestsCount(); i++) {
-                int bytes = requests.getRequests(i).size();
-                largest = Math.max(largest, bytes);
-                total += bytes;
-            }
-            return MemoryLimit.isLargeBatch(largest, total);
-        }
-
         /// Starts a message's requests, and only then reads the next message, so that unparsed
         /// requests cannot pile up.
-        private void startAll(RawExchangeRequests requests, int inFlight) {
-            BatchScope.run(() -> requests.getRequestsList().forEach(this::start));
+        private void startAll(ExchangeBatch requests, int inFlight) {
+            BatchScope.run(() -> {
+                requests.parsed().forEach(this::start);
+                requests.unparsed().forEach(this::start);
+            });
             if (inFlight <= IN_FLIGHT_MAX) {
                 readNext(inFlight);
             }
