@@ -2,6 +2,7 @@ package io.kvasir.routing.wire;
 
 import com.google.protobuf.ByteString;
 import io.kvasir.model.Bytes;
+import io.kvasir.model.collection.FrozenMap;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.item.Item;
 import io.kvasir.model.table.TableName;
@@ -10,7 +11,9 @@ import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.MessageLimits;
 import io.kvasir.proto.internal.v1.RawGetItemRequest;
+import io.kvasir.proto.internal.v1.RawName;
 import io.kvasir.proto.internal.v1.RawPutItemRequest;
+import io.kvasir.proto.internal.v1.RawValue;
 import io.kvasir.proto.v1.AttributeValue;
 import io.kvasir.proto.v1.BatchGetItemRequest;
 import io.kvasir.proto.v1.BatchWriteItemRequest;
@@ -77,7 +80,7 @@ public final class DataRequests {
                 ItemCodec.decode(merged(wire.getKeyList())),
                 read(wire.getOptions()),
                 wire.getProjectionExpression(),
-                new Substitutions(wire.getExpressionAttributeNamesMap(), Map.of()));
+                substitutions(wire.getExpressionAttributeNamesList(), List.of()));
     }
 
     static PutItem of(RawPutItemRequest wire) {
@@ -87,12 +90,23 @@ public final class DataRequests {
                 new WriteOptions(
                         wire.getConditionExpression(),
                         substitutions(
-                                wire.getExpressionAttributeNamesMap(),
-                                wire.getExpressionAttributeValuesMap()),
+                                wire.getExpressionAttributeNamesList(),
+                                wire.getExpressionAttributeValuesList()),
                         returnValues(wire.getReturnValues()),
                         wire.getReturnItemOnConditionFailure(),
                         wire.getClientRequestToken(),
                         wire.getExactCapacityUnits()));
+    }
+
+    private static Substitutions substitutions(List<RawName> names, List<RawValue> values) {
+        if (names.isEmpty() && values.isEmpty()) {
+            return Substitutions.NONE;
+        }
+        var namesByKey = new FrozenMap.Builder<String>(names.size());
+        names.forEach(name -> namesByKey.put(name.getKey(), name.getValue()));
+        var valuesByKey = new FrozenMap.Builder<AttributeValue>(values.size());
+        values.forEach(value -> valuesByKey.put(value.getKey(), value.getValue()));
+        return substitutions(namesByKey.build(), valuesByKey.build());
     }
 
     private static Bytes merged(List<ByteString> parts) {
