@@ -37,13 +37,13 @@ public final class Fingerprint {
             values = item(write.getPut().getItem());
             rest.setPut(write.getPut().toBuilder().clearItem());
         }
-        if (write.getUpdate().getExpression().getValuesCount() > 0) {
+        if (write.hasUpdate() && write.getUpdate().getExpression().getValuesCount() > 0) {
             values += of(write.getUpdate().getExpression());
             rest.setUpdate(
                     write.getUpdate().toBuilder()
                             .setExpression(withoutValues(write.getUpdate().getExpression())));
         }
-        if (write.getCondition().getValuesCount() > 0) {
+        if (write.hasCondition() && write.getCondition().getValuesCount() > 0) {
             values = HASH.hashLongLongToLong(values, of(write.getCondition()));
             rest.setCondition(withoutValues(write.getCondition()));
         }
