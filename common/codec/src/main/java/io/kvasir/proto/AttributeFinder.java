@@ -70,7 +70,7 @@ public final class AttributeFinder {
         return ItemReader.read(
                 item,
                 in -> {
-                    ItemReader found = in.find(name);
+                    ItemReader found = in.seek(name);
                     return found == null ? Optional.empty() : decode.over(found);
                 });
     }

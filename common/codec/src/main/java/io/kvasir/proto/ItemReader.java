@@ -159,19 +159,23 @@ public final class ItemReader {
     ///
     /// @param name in UTF-8
     @Nullable ItemReader find(Bytes name) throws InvalidProtocolBufferException {
-        ItemReader rest = copy();
+        return copy().seek(name);
+    }
+
+    /// Like [#find], but moves this cursor.
+    @Nullable ItemReader seek(Bytes name) throws InvalidProtocolBufferException {
         int found = -1;
-        while (rest.next()) {
-            if (rest.isNamed(name)) {
-                found = rest.elementStart;
+        while (next()) {
+            if (isNamed(name)) {
+                found = elementStart;
             }
         }
         if (found < 0) {
             return null;
         }
-        rest.elementEnd = found;
-        rest.next();
-        return rest;
+        elementEnd = found;
+        next();
+        return this;
     }
 
     /// Counts the remaining elements. This cursor does not move.
