@@ -46,7 +46,7 @@ public final class CommandDecoder {
                                     "the operation must be a put, an update or a delete");
                 };
         return new WriteCommand(
-                ItemCodec.fromWire(wire.getKey()),
+                BackingArray.of(wire.getKey()),
                 token(wire),
                 change,
                 wire.hasCondition()

@@ -20,6 +20,7 @@ import io.kvasir.node.store.StoreReader.Direction;
 import io.kvasir.node.store.StoreReader.Lookup;
 import io.kvasir.node.store.StoreReader.ScanEnd;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.PathSelection;
 import io.kvasir.proto.ResponseSizes;
@@ -87,7 +88,7 @@ public final class Reader {
         long itemBytes = 0;
         ReadResponse.Builder response = ReadResponse.newBuilder();
         for (int i = 0; i < read.getKeysCount(); i++) {
-            Bytes key = Space.ITEM.key(ItemCodec.fromWire(read.getKeys(i)));
+            Bytes key = Space.ITEM.key(BackingArray.of(read.getKeys(i)));
             switch (store.get(key, tier)) {
                 case Lookup.NotCached _ -> {
                     return Optional.empty();
@@ -145,7 +146,7 @@ public final class Reader {
             KeysRead read, ReadResponse.Builder response, LastDeletes before, LastDeletes after) {
         for (int i = 0; i < read.getKeysCount(); i++) {
             if (!response.getItems(i).getFound()) {
-                Bytes key = ItemCodec.fromWire(read.getKeys(i));
+                Bytes key = BackingArray.of(read.getKeys(i));
                 response.getItemsBuilder(i)
                         .setLastDeleteBefore(before.of(key))
                         .setLastDeleteAfter(after.of(key));

@@ -7,8 +7,8 @@ import io.kvasir.node.partition.LastDeletes;
 import io.kvasir.node.replica.Replica;
 import io.kvasir.node.replica.Replicas;
 import io.kvasir.node.store.StoreReader.Tier;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.ClusterCodec;
-import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.RequestKeyspaces;
 import io.kvasir.proto.internal.v1.RangeRead;
 import io.kvasir.proto.internal.v1.ReadRequest;
@@ -214,7 +214,7 @@ final class Reads {
                 }
                 List<KeyRange> each = new ArrayList<>(keys);
                 for (int i = 0; i < keys; i++) {
-                    each.add(Access.only(ItemCodec.fromWire(request.getKeys().getKeys(i))));
+                    each.add(Access.only(BackingArray.of(request.getKeys().getKeys(i))));
                 }
                 yield each;
             }

@@ -11,8 +11,8 @@ import io.kvasir.node.partition.command.WriteOutcome;
 import io.kvasir.node.partition.transaction.TransactionId;
 import io.kvasir.node.proposer.WriteOutcomes;
 import io.kvasir.node.replica.Replica;
+import io.kvasir.proto.BackingArray;
 import io.kvasir.proto.IndexCodec;
-import io.kvasir.proto.ItemCodec;
 import io.kvasir.proto.ResponseSizes;
 import io.kvasir.proto.internal.v1.StorageError;
 import io.kvasir.proto.internal.v1.WriteOperation;
@@ -54,7 +54,7 @@ final class Writes {
         }
         List<KeyRange> ranges = new ArrayList<>(request.getOperationsCount());
         for (int i = 0; i < request.getOperationsCount(); i++) {
-            ranges.add(Access.only(ItemCodec.fromWire(request.getOperations(i).getKey())));
+            ranges.add(Access.only(BackingArray.of(request.getOperations(i).getKey())));
         }
         return access.leader(request.getPartition(), ranges, caller)
                 .thenCompose(replica ->
