@@ -3,6 +3,7 @@ package io.kvasir.node.service;
 import io.kvasir.model.Limits;
 import io.kvasir.model.error.InvalidArgumentException;
 import io.kvasir.model.expression.BoundUpdate;
+import io.kvasir.model.item.ItemSize;
 import io.kvasir.model.table.managed.BulkBatch;
 import io.kvasir.node.partition.command.WriteCommand;
 import io.kvasir.node.partition.command.WriteCommand.Change;
@@ -15,7 +16,6 @@ import io.kvasir.proto.StoredForm;
 import io.kvasir.proto.internal.v1.Put;
 import io.kvasir.proto.internal.v1.Update;
 import io.kvasir.proto.internal.v1.WriteOperation;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /// A decoder from wire write operations to the commands that the leader evaluates.
@@ -103,7 +103,7 @@ public final class CommandDecoder {
         if (token.isEmpty()) {
             return Optional.empty();
         }
-        int bytes = token.getBytes(StandardCharsets.UTF_8).length;
+        int bytes = ItemSize.utf8Length(token);
         if (bytes > Limits.CLIENT_REQUEST_TOKEN_BYTES_MAX) {
             throw new InvalidArgumentException(
                     "client_request_token has "
