@@ -8,7 +8,7 @@ import java.util.List;
 public final class EntryBuilder {
     private final int bytesMax;
     private final int bytesOfOneMax;
-    private final List<Mutation> mutations = new ArrayList<>();
+    private final List<Mutation> mutations = new ArrayList<>(0);
     private int bytes = Entry.HEADER_BYTES_MAX;
 
     /// @param bytesMax the maximum encoded size of an entry
