@@ -19,13 +19,8 @@ public final class AttributeFinder {
     /// @return empty if the attribute is missing or not a number
     /// @throws InvalidArgumentException if the item is malformed
     public static Optional<Decimal> number(Bytes item, Bytes name) {
-        return last(
-                item,
-                name,
-                in ->
-                        in.type() == ValueType.N
-                                ? Optional.of(in.number())
-                                : Optional.<Decimal>empty());
+        return Optional.ofNullable(
+                last(item, name, in -> in.type() == ValueType.N ? in.number() : null));
     }
 
     /// Returns an attribute's encoded value. Equal values have equal bytes, unless they contain
@@ -36,7 +31,7 @@ public final class AttributeFinder {
     /// @return an encoded kvasir.v1.AttributeValue; null if the attribute is missing
     /// @throws InvalidArgumentException if the item is malformed
     public static @Nullable Bytes value(Bytes item, Bytes name) {
-        return last(item, name, in -> Optional.of(in.encodedValue())).orElse(null);
+        return last(item, name, ItemReader::encodedValue);
     }
 
     /// Returns an attribute's value, or null if it is missing.
@@ -48,7 +43,7 @@ public final class AttributeFinder {
     }
 
     static @Nullable AttributeValue find(Bytes item, Bytes name) {
-        return last(item, name, in -> Optional.of(in.value())).orElse(null);
+        return last(item, name, ItemReader::value);
     }
 
     /// Decodes a result of [#value].
@@ -65,13 +60,8 @@ public final class AttributeFinder {
         }
     }
 
-    private static <T> Optional<T> last(
-            Bytes item, Bytes name, ItemReader.Pass<Optional<T>> decode) {
-        return ItemReader.read(
-                item,
-                in -> {
-                    ItemReader found = in.seek(name);
-                    return found == null ? Optional.empty() : decode.over(found);
-                });
+    private static <T> @Nullable T last(
+            Bytes item, Bytes name, ItemReader.Pass<@Nullable T> decode) {
+        return ItemReader.<@Nullable T>read(item, in -> in.seek(name) ? decode.over(in) : null);
     }
 }

@@ -91,14 +91,14 @@ public final class ItemReader {
 
     /// A function of a cursor.
     @FunctionalInterface
-    interface Pass<T> {
+    interface Pass<T extends @Nullable Object> {
         T over(ItemReader reader) throws InvalidProtocolBufferException;
     }
 
     /// Runs a pass over an item in any valid encoding. The pass may run twice.
     ///
     /// @throws InvalidArgumentException if the part that it reads is malformed
-    static <T> T read(Bytes item, Pass<T> pass) {
+    static <T extends @Nullable Object> T read(Bytes item, Pass<T> pass) {
         try {
             return pass.over(of(item));
         } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
@@ -159,11 +159,12 @@ public final class ItemReader {
     ///
     /// @param name in UTF-8
     @Nullable ItemReader find(Bytes name) throws InvalidProtocolBufferException {
-        return copy().seek(name);
+        ItemReader rest = copy();
+        return rest.seek(name) ? rest : null;
     }
 
-    /// Like [#find], but moves this cursor.
-    @Nullable ItemReader seek(Bytes name) throws InvalidProtocolBufferException {
+    /// Advances to the remaining entry of this name, if there is one.
+    boolean seek(Bytes name) throws InvalidProtocolBufferException {
         int found = -1;
         while (next()) {
             if (isNamed(name)) {
@@ -171,11 +172,10 @@ public final class ItemReader {
             }
         }
         if (found < 0) {
-            return null;
+            return false;
         }
         elementEnd = found;
-        next();
-        return this;
+        return next();
     }
 
     /// Counts the remaining elements. This cursor does not move.
