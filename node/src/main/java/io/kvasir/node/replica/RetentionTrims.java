@@ -64,13 +64,13 @@ final class RetentionTrims {
                         ? 0
                         : trimPoint(
                                 changes(leader, table), seen.range(), streams.trimmed(), horizon);
+        long pastLast =
+                pastAll(
+                        changes(leader, table),
+                        streams.trimmed(),
+                        streams.horizon(nowMs - LAST_KEPT_MS));
         long lastBound =
-                !leader.proposer().level().has(Level.COUNTED_TRIMS)
-                        ? 0
-                        : pastAll(
-                                changes(leader, table),
-                                streams.trimmed(),
-                                streams.horizon(nowMs - LAST_KEPT_MS));
+                pastLast != 0 && leader.proposer().level().has(Level.COUNTED_TRIMS) ? pastLast : 0;
         long bound = Math.max(keepingLast, lastBound);
         if (bound != 0 || streams.closings().anyMatch(closed -> closed < horizon)) {
             int lastChanges = bound == lastBound ? count(changes(leader, table), bound - 1) : 0;
