@@ -1,6 +1,7 @@
 package io.kvasir.proto;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.kvasir.model.Bytes;
@@ -107,6 +108,15 @@ public final class ItemReader {
             } catch (InvalidProtocolBufferException e) {
                 throw new IllegalStateException("a newly encoded item is unreadable", e);
             }
+        }
+    }
+
+    /// Like [#read(Bytes, Pass)], but copies a range of an array only if its encoding is irregular.
+    static <T extends @Nullable Object> T read(ByteString item, Pass<T> pass) {
+        try {
+            return pass.over(BackingArray.reader(item));
+        } catch (InvalidProtocolBufferException | InvalidArgumentException irregular) {
+            return read(BackingArray.of(item), pass);
         }
     }
 

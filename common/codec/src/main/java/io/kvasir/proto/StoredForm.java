@@ -57,7 +57,8 @@ public final class StoredForm {
     ///
     /// @throws InvalidArgumentException if a large item is malformed
     public static ByteString plain(ByteString stored) {
-        if (!mayBeShortened(stored.size())) {
+        if (!mayBeShortened(stored.size())
+                || !ItemReader.read(stored, in -> hasNumber(in, ItemReader::hasExponent))) {
             return stored;
         }
         return ItemCodec.toWire(expanded(BackingArray.of(stored)));
@@ -66,7 +67,7 @@ public final class StoredForm {
     /// Returns a close upper bound on the size of the result of [#plain].
     public static long plainBytes(ByteString stored) {
         return mayBeShortened(stored.size())
-                ? stored.size() + ItemReader.read(BackingArray.of(stored), StoredForm::savedBytes)
+                ? stored.size() + ItemReader.read(stored, StoredForm::savedBytes)
                 : stored.size();
     }
 

@@ -412,4 +412,19 @@ class ItemEncodingTest {
             return ByteString.copyFrom(all);
         }
     }
+
+    /// A node serves an item as a range of its stored value.
+    @Test
+    void doesNotCopyRangeWithoutExponents() {
+        ByteString item =
+                StoredForm.of(
+                        Item.of("v", AttributeValue.of("x".repeat(64_000)))
+                                .with("n", AttributeValue.of(7)));
+        ByteString range =
+                ByteString.copyFrom(ByteString.copyFromUtf8("header").concat(item).toByteArray())
+                        .substring("header".length());
+
+        assertThat((Object) StoredForm.plain(range)).isSameAs(range);
+        assertThat(StoredForm.plainBytes(range)).isEqualTo(item.size());
+    }
 }
