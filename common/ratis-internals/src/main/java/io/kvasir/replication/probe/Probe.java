@@ -35,6 +35,8 @@ public enum Probe {
     TERM_FROM_TOMBSTONE,
     /// A replica rejects a candidate because of its tombstone.
     VOTE_DENIED_BY_TOMBSTONE,
+    /// A replica is marked as removed, and its log is about to be deleted.
+    REMOVAL_RECORDED,
     /// A server completes a removal that a crash interrupted.
     REMOVAL_INTERRUPTED,
     /// A log is opened after a crash during the installation of a snapshot.

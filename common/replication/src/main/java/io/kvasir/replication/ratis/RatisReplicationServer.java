@@ -536,6 +536,7 @@ public final class RatisReplicationServer implements ReplicationServer {
             files.addTombstone(group, log == null ? Tombstone.NONE : log.tombstone());
             // A partly deleted log must not be opened again.
             files.update(group, entry -> entry.with(0, Phase.REMOVED));
+            Probe.REMOVAL_RECORDED.reached();
         }
         files.deleteLog(group);
         files.deleteEntry(group);
